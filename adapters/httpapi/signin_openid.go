@@ -58,9 +58,13 @@ func (s *server) signInByCallback(w http.ResponseWriter, r *http.Request) (next 
 		return next, notVerified(err)
 	}
 
+	find := s.Access.FindByLogin
+	if s.openID.Claim == "sub" {
+		find = s.Access.FindBySubject
+	}
 	// If the login does not match exactly one officer, return ErrDenied rather than ErrUnauthenticated. The provider
 	// has already authenticated the person, so signing in again would not help.
-	who, err := s.Access.FindByLogin(r.Context(), "", login)
+	who, err := find(r.Context(), "", login)
 	if errors.Is(err, errs.ErrUnauthenticated) {
 		return next, &errs.Error{
 			Kind:    errs.ErrDenied,

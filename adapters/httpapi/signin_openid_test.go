@@ -175,6 +175,15 @@ func TestOfficerSignsInThroughOpenIDProviderWithDiscoveredOrConfiguredEndpoints(
 	if a := server(byHand).send(t, "/sign-in/openid/back?code=once&state=", nil); a.Code != 401 {
 		t.Errorf("from nowhere: %d", a.Code)
 	}
+
+	// A login matches in any letter case, unless it is the provider's subject.
+	p.claims["preferred_username"] = "Binh@xa-c.example"
+	expectPage(t, b.send(t, p.authorise(t, b), nil), http.StatusSeeOther)
+	byHand.Claim = "sub"
+	fails("a subject in another letter case", 403, as("sub", "Binh@xa-c.example"))
+	p.claims["sub"] = "binh@xa-c.example"
+	b = server(byHand)
+	expectPage(t, b.send(t, p.authorise(t, b), nil), http.StatusSeeOther)
 }
 
 // The provider's session outlives "Sign out". Bình signed in there five minutes ago, and has left the browser.

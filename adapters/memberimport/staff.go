@@ -20,7 +20,7 @@ func (p *plan) addAllStaff() {
 	isTaken := map[string]bool{}
 	for _, roster := range p.existing {
 		for _, id := range roster.Organisation.People() {
-			isTaken[strings.ToLower(cmp.Or(roster.People[id].Login, id))] = true
+			isTaken[organisation.FoldLogin(cmp.Or(roster.People[id].Login, id))] = true
 		}
 	}
 
@@ -38,7 +38,7 @@ func (p *plan) addAllStaff() {
 		m.people = map[string]organisation.Person{}
 		for _, r := range m.staff {
 			login := r.cell(loginColumn)
-			key := strings.ToLower(login)
+			key := organisation.FoldLogin(login)
 			switch first, isRepeated := firstRows[key]; {
 			case login == "": // addRow has already reported the empty cell
 			case isTaken[key]:
@@ -177,7 +177,8 @@ func (p *plan) noteSkipped(m *member, r row) {
 	// An import uses the login as the officer's ID, but a district file may have chosen another ID.
 	officer := login
 	for _, id := range slices.Sorted(maps.Keys(roster.People)) {
-		if strings.EqualFold(roster.People[id].Login, login) && !roster.Timeline.Latest().IsServing(officer) {
+		hasLogin := organisation.FoldLogin(roster.People[id].Login) == organisation.FoldLogin(login)
+		if hasLogin && !roster.Timeline.Latest().IsServing(officer) {
 			officer = id
 		}
 	}

@@ -63,11 +63,12 @@ func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logge
 // text.
 //
 // A database without districts must first be set up on a web page. In that case setupLink is the one-time token for
-// that page; otherwise it is "". announce prints the page's URL too, and adds it to the map.
+// that page; otherwise it is "". announce prints the page's URL too, and adds it to the map. It does the same with
+// passwordPath, if the set-up lacks only its first password.
 //
 // announce also opens a browser if the program was started by a double click, or if set-up is needed and the machine
 // has a desktop.
-func (s *serve) announce(addresses map[string]string, setupLink string) {
+func (s *serve) announce(addresses map[string]string, setupLink, passwordPath string) {
 	local := addresses["url"]
 	remote := addresses["https_url"] // "" unless listenHTTPS has opened a listener
 	lines := []string{s.Tr("Running at ") + local}
@@ -81,12 +82,17 @@ func (s *serve) announce(addresses map[string]string, setupLink string) {
 	}
 
 	page := strings.TrimSuffix(local, "/")
-	needsSetup := setupLink != ""
+	path := passwordPath
+	lead := s.Tr("Nobody has a password yet. The administrator sets one with this link, which works once; each start gives a new link:")
+	if setupLink != "" {
+		path = "/setup?link=" + setupLink
+		lead = s.Tr("There is no district yet. Set one up with this link, which works once and expires in three days:")
+	}
+	needsSetup := path != ""
 	if needsSetup {
-		path := "/setup?link=" + setupLink
 		page += path
 		addresses["setup_url"] = page
-		lines = append(lines, "", s.Tr("There is no district yet. Set one up with this link, which works once and expires in three days:"), "  "+page)
+		lines = append(lines, "", lead, "  "+page)
 		// If this machine has no desktop, the user must open the link on another machine, so print the remote URL too.
 		if remote != "" && remote+path != page && !s.HasDesktop() {
 			lines = append(lines, s.Tr("or from another machine:"), "  "+remote+path)

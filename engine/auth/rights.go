@@ -20,6 +20,7 @@ const (
 	OpDistrictHistory    Operation = "district.history"
 	OpDistrictLoad       Operation = "district.load"
 	OpDistrictErase      Operation = "district.erase"
+	OpLeaveRecord        Operation = "leave.record"
 	OpClockConfirm       Operation = "clock.confirm"
 	OpEpochApprove       Operation = "epoch.approve"
 	OpCaseList           Operation = "case.list"
@@ -110,6 +111,7 @@ var rights = []Right{
 	{OpDistrictHistory, i18n.T("See changes to the organisation"), ReachDistrict, ReachDistrict, ReachDistrict, ReachDistrict},
 	{OpDistrictLoad, i18n.T("Load a district file"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpDistrictErase, i18n.T("Erase a person's name"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpLeaveRecord, i18n.T("Record another officer's leave and substitute"), ReachNothing, ReachUnits, ReachNothing, ReachDistrict},
 	{OpClockConfirm, i18n.T("Confirm the server's clock"), ReachNothing, ReachNothing, ReachNothing, ReachAllDistricts},
 	{OpEpochApprove, i18n.T("Approve a restored database"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpCaseList, i18n.T("List and find cases"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},

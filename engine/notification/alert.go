@@ -25,8 +25,10 @@ type alert struct {
 	To outbound.Recipient
 	// Login is the officer's former login. It is set only if the login or the e-mail address has changed.
 	Login string `json:",omitempty"`
-	// Leave is set if somebody else has named a substitute to act for the officer during a leave of absence.
-	Leave *organisation.Leave `json:",omitempty"`
+	// Leave is set if somebody else has recorded a leave of absence, in which the officer is absent or is the
+	// substitute. IsCancelled means that the leave, or the officer's part in it, was cancelled instead.
+	Leave       *organisation.Leave `json:",omitempty"`
+	IsCancelled bool                `json:",omitempty"`
 	// Units is set if the alert tells the head of a unit that somebody has given themselves a role or a head's powers.
 	// It lists the units concerned.
 	Units []string `json:",omitempty"`
@@ -197,7 +199,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, reque
 // alertsOfPowers returns the security alerts to store with records, a change to a district's configuration, so that an
 // administrator cannot gain powers unnoticed. There are two kinds of alert:
 //
-//   - An officer is told if somebody else has named a substitute to act for them during a leave.
+//   - An absent officer and the substitute are told of a leave; see [alertsOfLeave].
 //   - A unit's head is told if the author has given themselves a role or a head's powers in that unit or below it.
 //
 // The change itself is not refused, because an administrator may assign any post. Changes by the server's operator
@@ -220,17 +222,7 @@ func (nf *notifier) alertsOfPowers(
 		return nil, nil
 	}
 
-	var alerts []alert
-	known := was.Leave()
-	for _, leave := range is.Leave() {
-		// Officers who name their own substitute need no warning, and a leave that is over gives no powers.
-		if leave.Substitute == "" || leave.Officer == author || isWithinKnownLeave(leave, known) {
-			continue
-		}
-		if today := after.LatestCalendar().DateOf(after.At); leave.To >= today {
-			alerts = append(alerts, alert{To: outbound.Recipient{Officer: leave.Officer}, Leave: &leave})
-		}
-	}
+	alerts := alertsOfLeave(was, is, author, after.LatestCalendar().DateOf(after.At))
 	for head, units := range headsToAlert(was, is, author) {
 		alerts = append(alerts, alert{To: outbound.Recipient{Officer: head}, Units: units})
 	}
@@ -255,20 +247,6 @@ func (nf *notifier) alertsOfPowers(
 		all = append(all, items...)
 	}
 	return all, nil
-}
-
-// isWithinKnownLeave reports whether a leave of absence adds nothing to the leaves that were recorded before. Such a
-// leave gives the officer's substitute no new powers, so it needs no security alert.
-//
-// One of the earlier leaves must have the same officer and substitute, and must include all the dates. It must also
-// last all day or have the same hours.
-func isWithinKnownLeave(leave organisation.Leave, known []organisation.Leave) bool {
-	return slices.ContainsFunc(known, func(old organisation.Leave) bool {
-		hasSamePeople := old.Officer == leave.Officer && old.Substitute == leave.Substitute
-		coversDays := old.From <= leave.From && leave.To <= old.To
-		coversHours := len(old.Hours) == 0 || slices.Equal(old.Hours, leave.Hours)
-		return hasSamePeople && coversDays && coversHours
-	})
 }
 
 // headsToAlert finds the heads of units who must be alerted because an officer has gained a role or a head's powers.
@@ -369,10 +347,8 @@ func (r *round) describeAlert(a alert, lang i18n.Lang) loginNotification {
 		about.by = i18n.T("the operator").In(lang)
 	}
 
-	if leave := a.Leave; leave != nil {
-		about.substitute = names.Officer(leave.Substitute)
-		about.from = leave.From
-		about.to = leave.To
+	if a.Leave != nil {
+		about.leaveSubject, about.leaveDetail = describeLeave(a, names.Officer, about.zone, lang)
 	}
 	for _, id := range a.Units {
 		// Fall back to the id, because r.district was read before the alerts and may lack a unit that has just been

@@ -5,7 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/apicall"
@@ -88,4 +90,26 @@ func TestOfficerIsNotifiedWhenAdministratorTakesOverTheirRights(t *testing.T) {
 	wantWords(t, notified[0], "tự giao thêm quyền", "Văn phòng", "Lê Bình")
 	change("head: an", "head: binh", "an:account")
 	change("desk, administrator", "desk, administrator, auditor", "chi:account") // in the unit that he now heads
+}
+
+func TestAbsentOfficerAndSubstituteAreToldOfLeave(t *testing.T) {
+	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
+	c.Load(Replaced(WardWithMail, "roles: [boss]}", "roles: [boss]}, gam: [administrator]"))
+	today := calendar.Zone{}.DateOf(Monday)
+	record := func(change admin.LeaveChange, want string) []outbound.Notification {
+		t.Helper()
+		Must(t, ErrOf(admin.For(c.AsOfficer("ward", "gam")).RecordLeave(t.Context(), change)))
+		return c.expect(time.Second, want)
+	}
+
+	change := admin.LeaveChange{Leave: engine.Leave{Officer: "an", From: today, To: today + 2}}
+	wantWords(t, record(change, "an:account")[0], "Bạn được ghi là vắng")
+	change.Substitute = "binh"
+	told := record(change, "an:account binh:account")
+	wantWords(t, told[0], "Lê Bình được làm việc và ký thay bạn")
+	wantWords(t, told[1], "Bạn làm thay")
+	change.Cancel = true
+	told = record(change, "an:account binh:account")
+	wantWords(t, told[0], "không còn được ghi là vắng")
+	wantWords(t, told[1], "không còn làm thay")
 }

@@ -261,6 +261,10 @@ func (c *Client) Invite(ctx context.Context, district, officer, server string) (
 	if err != nil {
 		return authview.Invitation{}, err
 	}
+	needsFactor, err := c.access.mustEnrol(ctx, invitation.identity())
+	if err != nil {
+		return authview.Invitation{}, err
+	}
 	secret, invitation, err := c.access.issue(ctx, kv.Invitation, invitation, lifetime)
 	if err != nil {
 		return authview.Invitation{}, err
@@ -277,5 +281,7 @@ func (c *Client) Invite(ctx context.Context, district, officer, server string) (
 		Officer:  officer,
 		Until:    invitation.Expires,
 		Address:  strings.TrimSuffix(server, "/") + "/password?invitation=" + url.QueryEscape(secret),
+
+		NeedsFactor: needsFactor,
 	}, nil
 }

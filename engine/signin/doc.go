@@ -50,6 +50,9 @@
 //     before.
 //   - After three wrong codes with the right password, each further wrong code doubles a delay, from 30 seconds up to a
 //     day. Common passwords are rejected.
+//   - A login matches in any letter case, and all its spellings share one rate limit. A new login must differ from the
+//     others in more than case. Older logins that do not are matched only as they are spelt.
+//   - A password alone never sets up a second factor. That takes an invitation.
 //   - An administrator cannot assign a login that is in use in a district that they do not administer. The ID of an
 //     officer without a login counts as a login if it is an e-mail address.
 //   - A district file cannot remove its own author as administrator, so at least one administrator can always sign in.
@@ -75,6 +78,8 @@
 //     password shows whose invitation set the password.
 //   - With single sign-on, an administrator can give an officer's login to another account. Correcting the login does
 //     not undo what that account did, such as adding a webhook or setting a password through an invitation.
+//   - If an identity provider has accounts whose names differ only in letter case, identify them by the claim "sub",
+//     which is compared exactly; see [Access.FindBySubject].
 //   - Whoever has an unused invitation can redeem it. Somebody who opens the link in the officer's own browser, up to
 //     15 minutes before the officer does, sees the same second factor.
 //   - An administrator can give anybody a post, including themselves. The configuration log records who did so, and

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/internal/lib/backoff"
 )
 
@@ -49,10 +50,11 @@ func sourcesOf(in Credentials) []attemptSource {
 	}
 
 	from := addressKey(in.Address)
+	login := organisation.FoldLogin(in.Login) // or each spelling would get its own guesses
 	return []attemptSource{
-		{rate: perLoginAndAddress, login: in.Login, address: from},
+		{rate: perLoginAndAddress, login: login, address: from},
 		{rate: perAddress, address: from},
-		{rate: perLogin, login: in.Login},
+		{rate: perLogin, login: login},
 	}
 }
 

@@ -36,12 +36,15 @@ type credentials struct {
 type PasswordInfo struct {
 	Since time.Time     `json:"since"`
 	By    view.Identity `json:"by,omitzero"`
+	// HasFactor reports whether the officer has also set up a second factor.
+	HasFactor bool `json:"-"`
 }
 
 // PasswordInfo returns when and how an officer's password was set. It returns ErrUnauthenticated if the officer has no
 // valid password.
 func (a *Access) PasswordInfo(ctx context.Context, who view.Identity) (PasswordInfo, error) {
 	stored, err := a.loadCredentials(ctx, who)
+	stored.HasFactor = stored.Factor != nil
 	return stored.PasswordInfo, err
 }
 
@@ -93,7 +96,7 @@ func (a *Access) deriveKey(ctx context.Context, stored *credentials, password st
 // Credentials holds what an officer submits to sign in, and where the attempt comes from.
 type Credentials struct {
 	District string // may be "" if the login is unique across districts
-	Login    string // the officer's login from the district's configuration, or their ID if they have no login
+	Login    string // the officer's login, or their ID if they have no login, in any letter case
 	Password string
 	Code     string // the one-time code (TOTP), or "" if the officer has no second factor
 	Address  string // the client's IP address, for rate limiting and logging
@@ -196,7 +199,7 @@ func (a *Access) logFailedSignIn(ctx context.Context, reason, address string, wh
 func (a *Access) findCredentials(ctx context.Context, in Credentials) (view.Identity, credentials, error) {
 	dummy := a.cost // the usual hashing parameters, but no Key, so no password matches
 
-	who, err := a.findByLogin(ctx, in.District, in.Login, true, asTyped)
+	who, err := a.findInAnyCase(ctx, in.District, in.Login, true)
 	if errors.Is(err, errs.ErrUnauthenticated) { // the login is unknown or ambiguous
 		return view.Identity{}, dummy, nil
 	}
@@ -359,7 +362,7 @@ func (a *Access) invitationLifetime(ctx context.Context, who view.Identity) (tim
 type Invitation struct {
 	view.Identity
 	// FactorURL is the otpauth URL, usually shown as a QR code, that sets up the second factor in an authenticator app.
-	// NeedsFactor reports whether the officer's post requires a second factor.
+	// NeedsFactor reports whether the officer's post, or one that is scheduled, requires a second factor.
 	FactorURL   string
 	NeedsFactor bool
 	// Seed is the random value from which the secret in FactorURL is derived. The server does not store it, so the
@@ -406,7 +409,7 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 	}
 
 	who := view.Identity{District: stored.district, Officer: stored.Officer}
-	needsFactor, err := a.needsFactor(ctx, who)
+	needsFactor, err := a.mustEnrol(ctx, who)
 	if err != nil {
 		return Invitation{}, err
 	}

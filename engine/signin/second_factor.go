@@ -9,13 +9,16 @@ import (
 	"encoding/hex"
 	"errors"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/pquerna/otp/hotp"
 
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/service/districtconfig"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -116,4 +119,19 @@ func (a *Access) needsFactor(ctx context.Context, who view.Identity) (bool, erro
 		return true, err // if the check fails, assume that a second factor is required
 	}
 	return false, nil
+}
+
+// mustEnrol reports whether an officer who redeems an invitation must set up a second factor. That is so if the officer
+// needs one now, or will after a scheduled change, which would otherwise lock the officer out on its date.
+func (a *Access) mustEnrol(ctx context.Context, who view.Identity) (bool, error) {
+	needsFactor, err := a.needsFactor(ctx, who)
+	if needsFactor || err != nil {
+		return needsFactor, err
+	}
+
+	plans, err := a.host.Districts.Plans(ctx, who.District)
+	return slices.ContainsFunc(plans, func(plan districtconfig.Plan) bool {
+		before, after := source.District("", plan.Base).File, source.District("", plan.File).File
+		return slices.Contains(after.Promoted(before), who.Officer)
+	}), err
 }

@@ -89,6 +89,7 @@ func errSetupLinkSpent() error {
 	return &errs.Error{
 		Kind:    errs.ErrUnauthenticated,
 		Message: i18n.T("this set-up link has been used or has expired; only the link from the server's latest start is valid"),
+		Hint:    i18n.T("if nobody has a password yet, restart motcua for a new link, or run “motcua officer invite”"),
 	}
 }
 
@@ -184,6 +185,33 @@ func (a *Access) SetupInvitation(ctx context.Context, link, attempt string) stri
 		return ""
 	}
 	return secret
+}
+
+// RenewSetupInvitation returns a new link with which the first administrator sets a password, if [Access.SetUp] has
+// created a district but nobody has set a password since. The server calls it at start-up. The link is a path, to be
+// appended to the server's URL, and it cancels the earlier one. In any other store the result is "".
+func (a *Access) RenewSetupInvitation(ctx context.Context) (path string, err error) {
+	districts, err := a.host.Districts.Lineages(ctx)
+	if err != nil || len(districts) != 1 {
+		return "", err
+	}
+	passwords, err := kv.Credentials.Items(ctx, a.items, districts[0])
+	if err != nil || len(passwords) > 0 {
+		return "", err
+	}
+
+	// Only the set-up lets somebody who cannot sign in invite themselves. The invitation stays stored after it expires.
+	invitations, err := a.listGrants(ctx, kv.Invitation, districts[0])
+	i := slices.IndexFunc(invitations, func(g grant) bool { return g.By == g.identity() })
+	if err != nil || i < 0 {
+		return "", err
+	}
+	who := invitations[i].identity()
+	invitation, err := a.As(who, i18n.EN).Invite(ctx, who.District, who.Officer, "")
+	if err != nil {
+		return "", err
+	}
+	return invitation.Address + "&next=/admin", nil
 }
 
 // setupRandom returns the secret bytes for the invitation with which an installation's first administrator sets a

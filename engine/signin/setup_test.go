@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"sync"
 	"testing"
 	"time"
@@ -159,4 +160,46 @@ func TestKilledSetupBlocksOthersForOnlyTwoMinutes(t *testing.T) {
 	o.wantSetup(setup, errs.ErrConflict)
 	must(t, o.engine.Advance(t.Context(), monday.Add(2*time.Minute)))
 	o.wantSetup(setup, nil)
+}
+
+func TestEachStartRenewsTheFirstInvitationUntilSomebodyHasAPassword(t *testing.T) {
+	o := officeOver(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})})
+	must(t, o.engine.Advance(t.Context(), monday))
+	start := func() (secret string) {
+		path, err := o.RenewSetupInvitation(t.Context())
+		must(t, err)
+		link, err := url.Parse(path)
+		must(t, err)
+		return link.Query().Get("invitation")
+	}
+	if start() != "" {
+		t.Error("an empty store has an invitation")
+	}
+
+	setup := setupOf(o.newSetupLink(), "xa-a")
+	setup.File.Text = []byte(replaced(string(setup.File.Text), "an: [administrator]", "an: [administrator], binh: [list_reader]"))
+	o.wantSetup(setup, nil)
+	must(t, o.engine.Advance(t.Context(), monday.AddDate(0, 1, 0))) // the first invitation has expired
+	earlier, latest := start(), start()
+	if _, err := o.Invitation(t.Context(), earlier, ""); !errors.Is(err, errs.ErrUnauthenticated) {
+		t.Errorf("the link of an earlier start: %v, want ErrUnauthenticated", err)
+	}
+	if got, err := o.Invitation(t.Context(), latest, ""); err != nil || got.Officer != "an" {
+		t.Errorf("the link of the latest start: %+v, %v", got, err)
+	}
+
+	_, err := o.SetPassword(t.Context(), o.invite(o.operator(), "xa-a", "binh"), "", password, "")
+	if must(t, err); start() != "" {
+		t.Error("there is a new link although somebody has a password")
+	}
+}
+
+// A district that was loaded from a file may use only tokens or single sign-on.
+func TestStartInvitesNobodyWithoutASetup(t *testing.T) {
+	o := officeOver(t, engine.Config{Store: memory.New(memory.Config{})})
+	o.load(string(setupOf("", "xa-a").File.Text))
+	o.invite(o.operator(), "xa-a", "an")
+	if path, err := o.RenewSetupInvitation(t.Context()); path != "" || err != nil {
+		t.Errorf("RenewSetupInvitation = %q, %v; want nothing", path, err)
+	}
 }

@@ -132,21 +132,49 @@ func errUnauthenticated() error {
 
 // FindByLogin returns the officer who has the given login. Use it for a user whom an external identity provider has
 // authenticated. If district is "", all districts are searched. It returns ErrUnauthenticated if no single officer
-// matches. An e-mail address matches in any letter case.
+// matches.
+//
+// A login matches in any letter case. If the logins of two officers differ only in case, as earlier releases allowed,
+// each matches only as it is spelt.
 //
 // An officer who has no login is matched by ID, but only if the ID is an e-mail address. A plain ID such as "alice" is
 // not matched, because the identity provider may have given that name to a stranger.
 func (a *Access) FindByLogin(ctx context.Context, district, login string) (view.Identity, error) {
-	isAddress := strings.Contains(login, "@")
-	// Try the exact spelling first, because two officers may have addresses that differ only in case.
-	who, err := a.findByLogin(ctx, district, login, isAddress, asTyped)
-	if isAddress && errors.Is(err, errs.ErrUnauthenticated) {
-		return a.findByLogin(ctx, district, login, true, organisation.FoldLogin)
-	}
-	return who, err
+	return a.findInAnyCase(ctx, district, login, strings.Contains(login, "@"))
 }
 
-// asTyped makes findByLogin compare logins exactly. Passwords need that, because guesses are limited for each spelling.
+// FindBySubject is like [Access.FindByLogin], but the login must be spelt exactly as subject. Use it for the OpenID
+// Connect claim "sub", in which letter case tells one person from another.
+func (a *Access) FindBySubject(ctx context.Context, district, subject string) (view.Identity, error) {
+	return a.findByLogin(ctx, district, subject, strings.Contains(subject, "@"), asTyped)
+}
+
+// findInAnyCase is like findByLogin. It prefers the exact spelling, so that two officers whose logins differ only in
+// case keep their own accounts.
+func (a *Access) findInAnyCase(ctx context.Context, district, login string, mayBeID bool) (view.Identity, error) {
+	who, err := a.findByLogin(ctx, district, login, mayBeID, asTyped)
+	if !errors.Is(err, errs.ErrUnauthenticated) {
+		return who, err
+	}
+
+	who, err = a.findByLogin(ctx, district, login, mayBeID, organisation.FoldLogin)
+	if err != nil {
+		return view.Identity{}, err
+	}
+	roster, err := a.roster(ctx, who.District)
+	if err != nil {
+		return view.Identity{}, err
+	}
+	// Refuse the exact login of a colleague who has left, because it would otherwise now open this officer's account.
+	for _, person := range roster.People {
+		if login != "" && person.Login == login {
+			return view.Identity{}, errUnauthenticated()
+		}
+	}
+	return who, nil
+}
+
+// asTyped makes findByLogin compare logins exactly.
 func asTyped(login string) string { return login }
 
 // findByLogin returns the officer who has the given login. It searches one district, or all districts if district is

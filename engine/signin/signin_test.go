@@ -169,7 +169,7 @@ roles: {auditor: front}
 	}
 }
 
-func TestFindByLoginMatchesEmailAddressInAnyCase(t *testing.T) {
+func TestFindByLoginMatchesInAnyCase(t *testing.T) {
 	o := newOffice(t)
 	o.load(`language: 1
 district: shire
@@ -190,7 +190,7 @@ roles: {auditor: front}
 		"bob.lee@shire.example":  "bob",
 		"BOB.LEE@shire.example":  "bob",
 		"\u212aim@shire.example": "", // begins with the Kelvin sign
-		"Cyril":                  "", // is no address
+		"Cyril":                  "cy",
 	} {
 		if who, err := o.FindByLogin(t.Context(), "", login); who.Officer != want || (err == nil) != (want != "") {
 			t.Errorf("%s is %q, %v; want %q", login, who.Officer, err, want)

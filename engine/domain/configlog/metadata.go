@@ -57,6 +57,8 @@ type Metadata struct {
 	// LastLoss is the time of the latest event that may have lost data, such as a restore or a failover. It is zero if
 	// there is none.
 	LastLoss time.Time `json:"last_loss,omitzero"`
+	// LastOmission is [State.LastOmission].
+	LastOmission time.Time `json:"last_omission,omitzero"`
 	// UnapprovedSince is the time of a restore or similar event that still awaits an administrator's approval. It is
 	// zero if there is none.
 	UnapprovedSince time.Time `json:"unapproved_since,omitzero"`
@@ -70,7 +72,8 @@ type Metadata struct {
 	// Runs lists every procedure that the district has ever run, sorted by name.
 	Runs []Run `json:"runs,omitempty"`
 	// Logins holds two-byte hashes of the officers' logins, or nil if they are unknown; see [Metadata.SetLogins].
-	Logins []byte `json:"login_hashes,omitempty"`
+	// The JSON key changes whenever the hash does, so that the hashes of an earlier release count as unknown.
+	Logins []byte `json:"login_marks,omitempty"`
 }
 
 // Run names a procedure that a district runs, or has run in the past.
@@ -90,6 +93,7 @@ func (s *State) Metadata() *Metadata {
 		Position:     s.Position,
 		Began:        s.Timeline.NextChange(time.Time{}).UTC(),
 		ChangedAt:    s.ChangedAt.UTC(),
+		LastOmission: s.LastOmission.UTC(),
 		Continues:    org.Continues(),
 		ContinuedBy:  org.ContinuedBy(),
 		Province:     org.Province(),

@@ -31,6 +31,8 @@ type State struct {
 	// records only document administrative acts, such as the issue of a token.
 	Changed   int64
 	ChangedAt time.Time
+	// LastOmission is when a scheduled district file was last dropped, wholly or partly. It is zero if none ever was.
+	LastOmission time.Time
 	// Revision is the highest revision number that any of the district's configuration files has declared so far, or 0.
 	Revision int
 	// Title is the district's latest title, or its id if its file gives none.
@@ -219,7 +221,10 @@ func (s *State) apply(rec *Record) (isFact bool, reason i18n.Text) {
 		return false, s.addEpoch(rec)
 	case ApprovalKind:
 		return false, s.addApproval(rec)
-	case TokenKind, InvitationKind, WebhookKind, OmissionKind, ScheduleKind, OverridesKind:
+	case OmissionKind:
+		s.LastOmission = rec.At
+		return false, s.addEvidence(rec)
+	case TokenKind, InvitationKind, WebhookKind, ScheduleKind, OverridesKind:
 		return false, s.addEvidence(rec)
 	case RevisionKind:
 		return false, rec.readBody(&s.Revision)

@@ -188,6 +188,7 @@ func NewID(name string, isTaken func(id string) bool) string {
 		return c
 	}
 
+	name, _, _ = strings.Cut(name, " (") // a mark that tells namesakes apart, as in "Nguyễn Thị Nga (A)"
 	var last, initials string
 	for word := range strings.FieldsSeq(name) {
 		word = strings.Map(keepASCII, i18n.Fold(word))

@@ -96,3 +96,62 @@ func (v *View) presentFor(officer string, now time.Time) (present []string) {
 	}
 	return present
 }
+
+// Promoted returns the sorted ids of the officers who are a head, an auditor or an administrator in f, but none of
+// these in before. Such an officer needs a second factor to sign in with a password.
+func (f *File) Promoted(before *File) []string {
+	held := before.privileged()
+	return slices.DeleteFunc(f.privileged(), func(id string) bool { return slices.Contains(held, id) })
+}
+
+func (f *File) privileged() (ids []string) {
+	for _, u := range f.Units {
+		ids = slices.Concat(ids, u.OfficersInRole(Auditor), u.OfficersInRole(Administrator))
+		if u.Head != "" {
+			ids = append(ids, u.Head)
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
+
+// KeepFormerHeads gives the role [ListReader] to each former head whom f still lists, and who would otherwise drop off
+// the staff for lack of a role. past is the district's history before f. To remove a former head, omit them from f.
+//
+// An officer who has already left gets no role. Nor does one from whom f takes another role, which is deliberate.
+func (f *File) KeepFormerHeads(past *Timeline) {
+	before := past.Latest()
+	for _, unit := range f.Units {
+		for i, officer := range unit.Officers {
+			id := officer.ID
+			if len(officer.Roles) > 0 || slices.ContainsFunc(f.Units, func(u Unit) bool { return u.HasMember(id) }) {
+				continue
+			}
+
+			hasWorkingRole := func(o Officer) bool {
+				return o.ID == id && slices.ContainsFunc(o.Roles, func(role string) bool { return role != ListReader })
+			}
+			losesRole := slices.ContainsFunc(before.Units(), func(u Unit) bool {
+				return slices.ContainsFunc(u.Officers, hasWorkingRole)
+			})
+			wasHead := func(m moment) bool { return m.view.HeadsAnyUnit(id) }
+			if before.IsServing(id) && !losesRole && slices.ContainsFunc(past.moments, wasHead) {
+				unit.Officers[i].Roles = []string{ListReader}
+			}
+		}
+	}
+}
+
+// IsBelow reports whether officer works in a unit that head oversees, and heads no unit that head does not oversee.
+// Nobody is below themselves.
+func (v *View) IsBelow(officer, head string) bool {
+	isBelow := false
+	for _, u := range v.resolved {
+		isOverseen := v.Oversees(head, u.ID)
+		if u.Head == officer && !isOverseen {
+			return false
+		}
+		isBelow = isBelow || (isOverseen && u.HasMember(officer))
+	}
+	return isBelow && officer != head
+}

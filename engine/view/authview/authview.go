@@ -46,6 +46,9 @@ type Invitation struct {
 	Officer  string    `json:"officer"`  // the ID of the invited officer
 	Until    time.Time `json:"until"`    // when the link expires
 	Address  string    `json:"address"`  // the link to give to the officer; it contains a secret
+	// NeedsFactor reports whether the officer must also set up an authenticator app. It serves motcua's own pages, and
+	// may change in any release.
+	NeedsFactor bool `json:"-"`
 }
 
 // Rights is the table of permissions. It has one row for each operation of the server, which says who may perform it.

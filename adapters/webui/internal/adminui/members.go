@@ -235,5 +235,5 @@ func (a *Administration) InviteAdministrators() error {
 	if all == nil { // nobody is left to invite, for example because passwords were set since the page was shown
 		return a.ShowMembers()
 	}
-	return a.printSlips(all)
+	return a.printSlips(nil, all)
 }

@@ -9,7 +9,7 @@ import (
 
 // staffChanges lists the forms in [changes] that a district's own administrator may use when a province manages the
 // district's other settings.
-var staffChanges = []string{"officer", "departure", "absence", "unit", "merger", "file"}
+var staffChanges = []string{"officer", "departure", "unit", "merger", "file"}
 
 // managesOnlyStaff reports whether the user may change only the district's staff and units. This is so if the district
 // is a member of a province, which decides its calendar and procedures, and the user does not administer that province.

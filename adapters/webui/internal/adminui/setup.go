@@ -29,6 +29,8 @@ type setup struct {
 	*change
 	page  setupPage
 	staff []staffMember
+	// workers lists the logins of the staff who handle cases. Only they get a role that is given to a whole unit.
+	workers []string
 	// These fields hold the secret from the set-up URL, and an idempotency key for the submission. See [signin.Setup].
 	link, attempt string
 }
@@ -43,12 +45,13 @@ type setupPage struct {
 	Contact            []*forms.Input // the front desk's telephone, address and e-mail
 	Staff              []staffMember
 	Skipped            forms.DiagnosticList[string] // pasted rows that could not be parsed
-	Repeated           forms.DiagnosticList[string] // names from duplicate pasted rows, which were added only once
+	Repeated           forms.DiagnosticList[string] // names from pasted rows that were already in the list
 	Units              []setupUnit
 	Chair              *forms.Input
 	Procedures         *forms.Input
 	// Common lists the procedures that are visible at first. Rest lists those in a collapsed section.
 	Common, Rest  []view.Choice
+	Workers       *forms.Input // nil until roles are asked for
 	Roles         []*forms.Input
 	Administrator *forms.Input
 	Warnings      []string // shown once; pressing Finish again accepts them
@@ -79,7 +82,7 @@ type setupUnit struct {
 func (setupPage) Number(i int) int { return i + 1 }
 
 // post returns the form value that selects this member for a role: the unit id and the login, separated by a space.
-// [change.fillRoles] reads such values.
+// [setup.fillRoles] reads such values.
 func (m staffMember) post() string { return m.unit + " " + m.Login }
 
 // setupCalendar names the calendar of holidays for a district that is created with the set-up form.
@@ -222,20 +225,23 @@ func (s *setup) askStaff() {
 	}
 
 	rows := s.keptRows()
-	// Two identical rows in one paste may be two people with the same name, so tell the user that only one was added.
-	// Silently skip a row that is already in the table, so that the user can paste an extended sheet again.
+	// Two identical rows in one paste may be two people, so add both. Skip a row as often as the table already has it,
+	// so that the user can paste an extended sheet again. Rows with the same e-mail address are one person.
 	var repeated []string
-	isSeen := map[staffRow]bool{}
+	listed := map[staffRow]int{}
+	for _, row := range rows {
+		listed[row]++
+	}
 	for _, row := range pasted {
 		if len(rows) > maxStaff {
 			break
 		}
-		if isSeen[row] {
+		if listed[row] > 0 || (row.Email != "" && slices.Contains(rows, row)) {
+			listed[row]--
 			repeated = append(repeated, row.Name)
-		} else if !slices.Contains(rows, row) {
+		} else {
 			rows = append(rows, row)
 		}
-		isSeen[row] = true
 	}
 	if len(rows) > maxStaff {
 		rows = rows[:maxStaff]
@@ -308,7 +314,7 @@ func (s *setup) checkCells() {
 	for i := range s.staff {
 		m := &s.staff[i]
 		if !isPersonName(m.Name) {
-			m.NameProblem = s.Tr("Enter a name, in letters only.")
+			m.NameProblem = s.Tr("Enter a name in letters. A mark such as (A) may follow it.")
 		}
 		if slices.ContainsFunc(diags, func(f source.Diagnostic) bool { return strings.HasSuffix(f.Path, "."+m.Login+".email") }) {
 			m.EmailProblem = s.Tr("Write it like name@office.example, or leave it empty.")
@@ -363,6 +369,7 @@ func (s *setup) addMember(row staffRow) {
 // people returns the staff of one unit as options for a menu, or all the staff if unit is "". The second result is the
 // menu's default: the login of the first person whose job title matches the given pattern, or "" if there is none.
 func (s *setup) people(unit string, post *regexp.Regexp) (choices []view.Choice, likely string) {
+	namesakes := organisation.Namesakes(s.file.People())
 	for _, member := range s.staff {
 		if unit != "" && member.unit != unit {
 			continue
@@ -372,7 +379,8 @@ func (s *setup) people(unit string, post *regexp.Regexp) (choices []view.Choice,
 		}
 
 		if !forms.HasChoice(choices, member.Login) { // one person can have several rows
-			title := strings.TrimSuffix(member.Name+", "+cmp.Or(member.Post, member.Unit), ", ")
+			name := cmp.Or(namesakes[member.Login], member.Name)
+			title := strings.TrimSuffix(name+", "+cmp.Or(member.Post, member.Unit), ", ")
 			choices = append(choices, view.Choice{Value: member.Login, Title: title})
 		}
 	}
@@ -473,10 +481,12 @@ func (s *setup) askProcedures() error {
 		s.district.Roles[role.Name] = role.Title.In(s.Lang)
 	}
 
-	firstRoleInput := len(s.All)
-	if s.staff != nil {
-		s.fillRoles(added, s.suggest, s.registryClerks())
+	if s.staff == nil || added == nil {
+		return nil
 	}
+	s.askWorkers()
+	firstRoleInput := len(s.All)
+	s.fillRoles(added)
 	s.page.Roles = s.All[firstRoleInput:]
 	return nil
 }

@@ -35,14 +35,48 @@ const (
 	civilStatus = "hotich|tuphap|civil|justice"
 )
 
+var clerkPost, civilStatusPost = regexp.MustCompile(registry), regexp.MustCompile(civilStatus)
+
 // outsideRoles lists the roles that usually belong to a body outside the district, such as the land registry.
 var outsideRoles = []string{"van_phong_dang_ky"}
 
+// askWorkers adds a check box for each person, which says whether they handle cases, and sets s.workers. The heads and
+// those whose job title says so are ticked at first. Sharing a unit with them is not enough: its driver does too.
+func (s *setup) askWorkers() {
+	var likely []string
+	for _, member := range s.staff {
+		isHead := slices.ContainsFunc(s.file.Units, func(u organisation.Unit) bool { return u.Head == member.Login })
+		if (isHead || member.handlesCases()) && !slices.Contains(likely, member.Login) {
+			likely = append(likely, member.Login)
+		}
+	}
+
+	everybody, _ := s.people("", chairPost)
+	s.page.Workers = s.Tick("workers", s.Tr("Who handles cases?"), likely, everybody).
+		WithHint(s.Tr("Guessed from the posts. Only those who are ticked get the roles of their unit."))
+	s.workers = s.page.Workers.Values
+}
+
+// workersOf returns the logins of those officers of a unit who handle cases.
+func (s *setup) workersOf(unit string) (logins []string) {
+	for _, officer := range s.file.Unit(unit).Officers {
+		if slices.Contains(s.workers, officer.ID) {
+			logins = append(logins, officer.ID)
+		}
+	}
+	return logins
+}
+
 // suggest guesses from the staff list who should perform a role, so that the set-up form can preselect the answer. The
-// guess is either a whole unit or one officer. It has the form "UNIT" or "UNIT LOGIN", as [change.fillRoles] expects,
+// guess is either a whole unit or one officer. It has the form "UNIT" or "UNIT LOGIN", as [setup.fillRoles] expects,
 // and is "" if there is no guess.
 func (s *setup) suggest(role neededRole) string {
-	found := s.likelyStaffFor(role.Name)
+	candidates := s.staff
+	if role.needsPerson || role.Name == ui.OutsideUnit || role.Name == outsideSecond {
+		isIdle := func(member staffMember) bool { return !slices.Contains(s.workers, member.Login) }
+		candidates = slices.DeleteFunc(slices.Clone(s.staff), isIdle)
+	}
+	found := s.likelyStaffFor(role.Name, candidates)
 	if found == nil { // nobody in the staff list matches
 		if slices.Contains(outsideRoles, role.Name) {
 			return ui.OutsideUnit
@@ -65,63 +99,63 @@ func (s *setup) suggest(role neededRole) string {
 		return first.post()
 	}
 
-	// Suggest the whole unit if the role needs no particular officer, or if the first two matches both work there.
-	// Choosing a unit gives the role to all of its officers.
-	severalInUnit := len(found) > 1 && found[1].unit == first.unit
-	if !role.needsPerson || severalInUnit {
+	// Suggest the whole unit if the role needs no particular officer, or if it fits everybody who handles cases there.
+	isUnfit := func(login string) bool {
+		return !slices.ContainsFunc(found, func(member staffMember) bool { return member.Login == login })
+	}
+	workers := s.workersOf(first.unit)
+	if !role.needsPerson || (len(workers) > 1 && !slices.ContainsFunc(workers, isUnfit)) {
 		return first.unit
 	}
 	return first.post()
 }
 
-// likelyStaffFor returns the members of the staff list who are likely to perform a role, judging by their units and job
-// titles. The map rolePatterns has patterns for each role, best first. The result comes from the first pattern that
-// matches anybody, and is nil if none does.
-func (s *setup) likelyStaffFor(role string) []staffMember {
-	// The role "decider" normally belongs to the district's chair, and the form has already asked who that is.
-	if role == "decider" {
-		isChair := func(member staffMember) bool { return member.Login == s.page.Chair.Value() }
-		if i := slices.IndexFunc(s.staff, isChair); i >= 0 {
-			return s.staff[i : i+1]
+// likelyStaffFor returns those of staff who are likely to perform a role, judging by their units and job titles. The
+// map rolePatterns has patterns for each role, best first. The result comes from the first pattern that matches
+// anybody, and is nil if none does.
+func (s *setup) likelyStaffFor(role string, staff []staffMember) []staffMember {
+	// The district's chair decides and signs, and the form has already asked who that is. The deputy chairs sign too.
+	if role == "decider" || role == "signer" {
+		found := staffWhere(staff, func(member staffMember) bool { return member.Login == s.page.Chair.Value() })
+		if role == "signer" {
+			found = append(found, staffWhere(staff, func(member staffMember) bool { return member.hasPost(deputyPost) })...)
+		}
+		if found != nil {
+			return found
 		}
 	}
 
-	unitOf := func(member staffMember) string { return spelledOut(member.Unit) }
-	postOf := func(member staffMember) string { return member.Post }
 	// As a last resort, use the role's name as a pattern. For example, "tai_chinh" matches the unit "Phòng Tài chính".
 	ownName := strings.ReplaceAll(role, "_", "")
 	for _, expression := range slices.Concat(rolePatterns[role], []string{ownName}) {
 		pattern := regexp.MustCompile(expression)
-		if found := s.staffMatching(pattern, unitOf); found != nil {
+		isInUnit := func(member staffMember) bool { return pattern.MatchString(i18n.Fold(spelledOut(member.Unit))) }
+		if found := staffWhere(staff, isInUnit); found != nil {
 			return found
 		}
-		if found := s.staffMatching(pattern, postOf); found != nil {
+		if found := staffWhere(staff, func(member staffMember) bool { return member.hasPost(pattern) }); found != nil {
 			return found
 		}
 	}
 	return nil
 }
 
-// registryClerks returns the logins of the staff who number and stamp documents, and so are not case officers. They are
-// known by their job title, or because the user chose them alone for the role "clerk". Somebody whose job title also
-// names civil status is left out.
-func (s *setup) registryClerks() (logins []string) {
-	clerkTitle, officerTitle := regexp.MustCompile(registry), regexp.MustCompile(civilStatus)
-	for _, member := range s.staff {
-		title := i18n.Fold(member.Post)
-		isClerk := clerkTitle.MatchString(title) || s.Posted.Get("role.clerk") == member.post()
-		if isClerk && !officerTitle.MatchString(title) {
-			logins = append(logins, member.Login)
+// isRegistryClerk reports whether an officer numbers and stamps documents, and so is not a case officer. Such a clerk
+// is known by their job title, or because the user chose them alone for the role "clerk". Somebody whose job title also
+// names civil status is not one.
+func (s *setup) isRegistryClerk(login string) bool {
+	return slices.ContainsFunc(s.staff, func(member staffMember) bool {
+		if member.Login != login {
+			return false
 		}
-	}
-	return logins
+		isClerk := member.hasPost(clerkPost) || s.Posted.Get("role.clerk") == member.post()
+		return isClerk && !member.hasPost(civilStatusPost)
+	})
 }
 
-// staffMatching returns the members of the staff list that match pattern. The cell function selects the text to match,
-// such as the job title. That text is first normalised with [i18n.Fold], which removes case, accents and spaces.
-func (s *setup) staffMatching(pattern *regexp.Regexp, cell func(staffMember) string) (found []staffMember) {
-	for _, member := range s.staff {
-		if pattern.MatchString(i18n.Fold(cell(member))) {
+func staffWhere(staff []staffMember, matches func(staffMember) bool) (found []staffMember) {
+	for _, member := range staff {
+		if matches(member) {
 			found = append(found, member)
 		}
 	}

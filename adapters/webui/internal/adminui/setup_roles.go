@@ -108,84 +108,81 @@ const outsideSecond = "outside_second"
 var outsideTitle = i18n.T("Outside bodies")
 
 // fillRoles adds a menu to the form for each role of the listed procedures that nobody performs yet, and applies the
-// submitted choices to c.file. The value of a menu is one of these:
+// submitted choices to s.file. The value of a menu is one of these:
 //
-//   - A unit id, which gives the role to all officers of that unit.
+//   - A unit id, which gives the role to those officers of that unit who handle cases.
 //   - A unit id and an officer id, separated by a space.
 //   - ui.OutsideUnit, if a body outside the district performs the role.
-//
-// The suggest function returns the value to preselect for a role, or "". clerks lists the registry clerks; see
-// [usualRank].
-func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole) string, clerks []string) {
+func (s *setup) fillRoles(list []*procedure.Definition) {
 	// The built-in procedure for internal tasks can involve almost any unit, so fill its roles without asking.
 	if slices.ContainsFunc(list, func(d *procedure.Definition) bool { return d.Name == taskProcedure }) {
-		c.fillTaskRoles(clerks)
+		s.fillTaskRoles()
 	}
 
-	outside := view.Choice{Value: ui.OutsideUnit, Title: outsideTitle.In(c.Lang)}
-	units := c.units(ui.OutsideUnit)
-	posts := c.posts()
+	outside := view.Choice{Value: ui.OutsideUnit, Title: outsideTitle.In(s.Lang)}
+	units := s.units(ui.OutsideUnit)
+	posts := s.posts()
 
 	var ofOutside []neededRole
 	ofBody := map[string][]neededRole{}
-	for _, role := range c.neededRoles(list) {
+	for _, role := range s.neededRoles(list) {
 		// Roles such as "head@tax" and "officer@tax" belong to one body (department), here "tax". Collect them for a
 		// shared menu, which is added below. A role that already has a unit of its own is handled separately.
-		if _, body := procedure.SplitRole(role.Name); body != "" && c.boundTo(role.Name) == nil {
+		if _, body := procedure.SplitRole(role.Name); body != "" && s.boundTo(role.Name) == nil {
 			ofBody[body] = append(ofBody[body], role)
 			continue
 		}
-		if c.isRoleFilled(role) {
+		if s.isRoleFilled(role) {
 			continue
 		}
 
 		// If the role needs no officer, offer only units.
-		label := c.Tr("Which unit is “%s”?", role.Title.In(c.Lang))
+		label := s.Tr("Which unit is “%s”?", role.Title.In(s.Lang))
 		choices := units
 		if role.needsPerson {
-			label = c.Tr("Who is “%s”?", role.Title.In(c.Lang))
-			choices = slices.Concat(c.wholeUnits(), posts)
+			label = s.Tr("Who is “%s”?", role.Title.In(s.Lang))
+			choices = slices.Concat(s.wholeUnits(), posts)
 		}
 		if !role.needsUnit { // optional: the front desk can record another office's answers
-			c.askOffice(role, label, choices)
+			s.askOffice(role, label, choices)
 			continue
 		}
-		in := c.Choose("role."+role.Name, label, suggest(role), "", append(slices.Clip(choices), outside))
-		in.WithHint(c.summariseTitles(role.procedures)).Required()
+		in := s.Choose("role."+role.Name, label, s.suggest(role), "", append(slices.Clip(choices), outside))
+		in.WithHint(s.summariseTitles(role.procedures)).Required()
 
 		// Leave the roles of outside bodies to fillOutside, which asks once who will record all their answers.
 		if answer := in.Value(); answer == ui.OutsideUnit {
 			ofOutside = append(ofOutside, role)
 		} else if answer != "" {
-			c.giveRole(role, answer)
+			s.giveRole(role, answer)
 		}
 	}
 
 	for _, body := range slices.Sorted(maps.Keys(ofBody)) {
 		roles := ofBody[body]
-		if c.boundTo(body) == nil {
-			answer := c.askBody(body, roles, suggest, append(slices.Clip(units), outside))
+		if s.boundTo(body) == nil {
+			answer := s.askBody(body, roles, append(slices.Clip(units), outside))
 			if answer == ui.OutsideUnit {
 				ofOutside = append(ofOutside, roles...)
 				continue
 			}
 		}
-		if c.boundTo(body) != nil { // nil until the user has chosen a unit in askBody
-			c.fillRanks(body, roles, clerks)
+		if s.boundTo(body) != nil { // nil until the user has chosen a unit in askBody
+			s.fillRanks(body, roles)
 		}
 	}
 
-	c.fillOutside(ofOutside, suggest)
+	s.fillOutside(ofOutside)
 }
 
 // askOffice adds an optional menu for a role that stands for another office, such as an office that gives opinions. If
 // the office is part of this district, the user picks its unit or officer, who then gets the role. Otherwise the role
 // stays unassigned, and the front desk records the office's answers.
-func (c *change) askOffice(role neededRole, label string, choices []view.Choice) {
-	in := c.Choose("role."+role.Name, label, "", c.Tr("An outside body; the desk records its answers"), choices)
-	in.WithHint(c.summariseTitles(role.procedures))
+func (s *setup) askOffice(role neededRole, label string, choices []view.Choice) {
+	in := s.Choose("role."+role.Name, label, "", s.Tr("An outside body; the desk records its answers"), choices)
+	in.WithHint(s.summariseTitles(role.procedures))
 	if answer := in.Value(); answer != "" {
-		c.giveRole(role, answer)
+		s.giveRole(role, answer)
 	}
 }
 
@@ -194,24 +191,24 @@ const taskProcedure = "assigned-task"
 
 // fillTaskRoles assigns the roles for the procedure that a district's leaders use to give tasks to units
 // (taskProcedure). Every unit, except the one that the leaders belong to, becomes eligible to take charge of a task or
-// to help with one. On such a task, each of the unit's staff has their [usualRank].
-func (c *change) fillTaskRoles(clerks []string) {
+// to help with one. On such a task, each of the unit's staff has their [setup.usualRank].
+func (s *setup) fillTaskRoles() {
 	var units []string
-	for i := range c.file.Units {
-		unit := &c.file.Units[i]
-		if c.isLeadersUnit(unit) {
+	for i := range s.file.Units {
+		unit := &s.file.Units[i]
+		if s.isLeadersUnit(unit) {
 			continue
 		}
 		units = append(units, unit.ID)
 		for _, officer := range unit.Officers {
-			if rank := usualRank(unit, officer.ID, clerks); rank != "" {
-				c.addRank(unit.ID, officer.ID, rank)
+			if rank := s.usualRank(unit, officer.ID); rank != "" {
+				s.addRank(unit.ID, officer.ID, rank)
 			}
 		}
 	}
 
 	for _, body := range catalogue.TaskBodies {
-		c.file.Roles = organisation.WithBinding(c.file.Roles, body, units)
+		s.file.Roles = organisation.WithBinding(s.file.Roles, body, units)
 	}
 }
 
@@ -240,11 +237,11 @@ func (c *change) isRoleFilled(role neededRole) bool {
 
 // askBody adds a menu that asks which of the district's units acts as a given body. A body is a department that
 // procedures refer to, such as "tax" in the role "head@tax". The caller passes the body's roles, of which there must be
-// at least one, and a function that suggests a default answer.
+// at least one.
 //
-// It returns the id of the chosen unit, or "" if none is chosen yet, and records the choice in c.file. If the user says
+// It returns the id of the chosen unit, or "" if none is chosen yet, and records the choice in s.file. If the user says
 // that the body is outside the district, it returns ui.OutsideUnit and records nothing.
-func (c *change) askBody(body string, roles []neededRole, suggest func(neededRole) string, units []view.Choice) string {
+func (s *setup) askBody(body string, roles []neededRole, units []view.Choice) string {
 	// Describe the body by the title of its "officer" role if it has one, and otherwise by its first role.
 	named := roles[0]
 	isOfOfficer := func(r neededRole) bool { return strings.HasPrefix(r.Name, procedure.RankOfficer) }
@@ -252,14 +249,14 @@ func (c *change) askBody(body string, roles []neededRole, suggest func(neededRol
 		named = roles[i]
 	}
 
-	label := c.Tr("Which unit has the role “%s”?", named.Title.In(c.Lang))
-	suggestion := suggest(neededRole{Named: procedure.Named{Name: body}})
-	in := c.Choose("role."+body, label, suggestion, "", units).Required()
-	in.WithHint(c.Tr("The unit's head gets the role of head, and its other staff, except the registry clerk, get the role of officer"))
+	label := s.Tr("Which unit has the role “%s”?", named.Title.In(s.Lang))
+	suggestion := s.suggest(neededRole{Named: procedure.Named{Name: body}})
+	in := s.Choose("role."+body, label, suggestion, "", units).Required()
+	in.WithHint(s.Tr("The unit's head gets the role of head, and the others who handle cases, except the registry clerk, get the role of officer"))
 
 	unit := in.Value()
 	if unit != "" && unit != ui.OutsideUnit {
-		c.file.Bind(body, unit)
+		s.file.Bind(body, unit)
 	}
 	return unit
 }
@@ -268,22 +265,22 @@ func (c *change) askBody(body string, roles []neededRole, suggest func(neededRol
 // before the "@" is the rank. The body must already be assigned to a unit. Roles that have an officer, or need none,
 // are skipped.
 //
-// Without asking, it gives the unit's staff their [usualRank]. For any role that is then still unfilled, it adds a menu
+// Without asking, it gives the unit's staff their [setup.usualRank]. For any role that is then still unfilled, it adds a menu
 // in which the user picks an officer.
-func (c *change) fillRanks(body string, roles []neededRole, clerks []string) {
-	units := c.boundTo(body)
+func (s *setup) fillRanks(body string, roles []neededRole) {
+	units := s.boundTo(body)
 	for _, role := range roles {
 		// A body can span several units. Take the first in which somebody holds this role, or else the first of all.
-		// The lookup gives nil if that unit is not in c.file, as when it belongs to another district.
-		unit := c.file.Unit(organisation.UnitsOfBody(units, role.Name, c.file.Unit)[0])
+		// The lookup gives nil if that unit is not in s.file, as when it belongs to another district.
+		unit := s.file.Unit(organisation.UnitsOfBody(units, role.Name, s.file.Unit)[0])
 		if unit == nil || !role.needsPerson || len(unit.OfficersInRole(role.Name)) > 0 {
 			continue
 		}
 
 		rank, _ := procedure.SplitRole(role.Name)
 		for _, officer := range unit.Officers {
-			if rank == usualRank(unit, officer.ID, clerks) {
-				c.addRank(unit.ID, officer.ID, rank)
+			if rank == s.usualRank(unit, officer.ID) {
+				s.addRank(unit.ID, officer.ID, rank)
 			}
 		}
 		if len(unit.OfficersInRole(role.Name)) > 0 {
@@ -292,23 +289,23 @@ func (c *change) fillRanks(body string, roles []neededRole, clerks []string) {
 
 		// The role is still unfilled, so ask the user. Either it has another rank, such as "signer", or the unit has no
 		// head or no other officers.
-		label := c.Tr("Who is “%s”?", role.Title.In(c.Lang))
-		in := c.Choose("role."+role.Name, label, "", "", c.posts()).
-			WithHint(c.summariseTitles(role.procedures)).Required()
+		label := s.Tr("Who is “%s”?", role.Title.In(s.Lang))
+		in := s.Choose("role."+role.Name, label, "", "", s.posts()).
+			WithHint(s.summariseTitles(role.procedures)).Required()
 		if in.Value() != "" {
-			c.addRank(unit.ID, officerOf(in.Value()), rank)
+			s.addRank(unit.ID, officerOf(in.Value()), rank)
 		}
 	}
 }
 
-// usualRank returns an officer's default rank in a unit: "head" for the unit's head, "" for one of the registry clerks,
-// and "officer" for everybody else. A rank is the first part of a role such as "head@tax". It holds for all of the
-// unit's work, so a clerk with the rank "officer" would be asked to draft birth certificates.
-func usualRank(unit *organisation.Unit, officer string, clerks []string) string {
+// usualRank returns an officer's default rank in a unit: "head" for the unit's head, "officer" for the others who
+// handle cases, except registry clerks, and otherwise "". A rank is the first part of a role such as "head@tax". It
+// holds for all of the unit's work, so a clerk with the rank "officer" would be asked to draft birth certificates.
+func (s *setup) usualRank(unit *organisation.Unit, officer string) string {
 	switch {
 	case officer == unit.Head:
 		return procedure.RankHead
-	case slices.Contains(clerks, officer):
+	case !slices.Contains(s.workers, officer) || s.isRegistryClerk(officer):
 		return ""
 	}
 	return procedure.RankOfficer
@@ -351,12 +348,12 @@ func (c *change) addRole(unit, officer, role string) {
 	}
 }
 
-// wholeUnits returns the menu options that give a role to all officers of a unit, such as "Land office: all 4". There
-// is one option for each of the district's own units that has at least two officers.
-func (c *change) wholeUnits() (choices []view.Choice) {
-	for _, choice := range c.units(ui.OutsideUnit) {
-		if n := len(c.file.Unit(choice.Value).Officers); n > 1 {
-			choices = append(choices, view.Choice{Value: choice.Value, Title: c.Tr("%s: all %d", choice.Title, n)})
+// wholeUnits returns the menu options that give a role to everybody who handles cases in a unit. There is one option
+// for each of the district's own units that has at least two such officers.
+func (s *setup) wholeUnits() (choices []view.Choice) {
+	for _, choice := range s.units(ui.OutsideUnit) {
+		if n := len(s.workersOf(choice.Value)); n > 1 {
+			choices = append(choices, view.Choice{Value: choice.Value, Title: s.Tr("%s: all %d who handle cases", choice.Title, n)})
 		}
 	}
 	return choices
@@ -385,16 +382,17 @@ func (c *change) posts() []view.Choice {
 
 // giveRole applies the user's choice of who performs a role. The answer is a unit id, optionally followed by a space
 // and an officer id. giveRole binds the role to that unit. If the role needs officers, the named officer gets the role,
-// or all officers of the unit if the answer names none.
-func (c *change) giveRole(role neededRole, answer string) {
+// or those of the unit who handle cases if the answer names none.
+func (s *setup) giveRole(role neededRole, answer string) {
 	unit, officer, isPerson := strings.Cut(answer, " ")
-	u := c.file.Unit(unit)
+	u := s.file.Unit(unit)
 	for _, o := range u.Officers {
-		if role.needsPerson && (o.ID == officer || !isPerson) {
-			c.addRole(unit, o.ID, role.Name)
+		isOfWholeUnit := !isPerson && (unit == ui.OutsideUnit || slices.Contains(s.workers, o.ID))
+		if role.needsPerson && (o.ID == officer || isOfWholeUnit) {
+			s.addRole(unit, o.ID, role.Name)
 		}
 	}
-	c.file.Bind(role.Name, unit)
+	s.file.Bind(role.Name, unit)
 }
 
 // fillOutside assigns the roles of bodies outside the district, such as the land registry. Those bodies do not use this
@@ -402,39 +400,39 @@ func (c *change) giveRole(role neededRole, answer string) {
 //
 // The roles go to a stand-in unit, ui.OutsideUnit, which is created if necessary. The roles may need one or two
 // officers. If the unit has too few, fillOutside adds menus to choose them.
-func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string) {
+func (s *setup) fillOutside(roles []neededRole) {
 	if roles == nil {
 		return
 	}
-	if c.file.Unit(ui.OutsideUnit) == nil {
-		c.file.Units = append(c.file.Units, organisation.Unit{ID: ui.OutsideUnit, Title: outsideTitle})
+	if s.file.Unit(ui.OutsideUnit) == nil {
+		s.file.Units = append(s.file.Units, organisation.Unit{ID: ui.OutsideUnit, Title: outsideTitle})
 	}
-	unit := c.file.Unit(ui.OutsideUnit)
+	unit := s.file.Unit(ui.OutsideUnit)
 
 	// Leave out officers who are already in the unit, so that the second officer differs from the first.
 	askOfficer := func(name, label, hint string) {
-		others := slices.DeleteFunc(c.posts(), func(post view.Choice) bool {
+		others := slices.DeleteFunc(s.posts(), func(post view.Choice) bool {
 			return unit.ListsOfficer(officerOf(post.Value))
 		})
-		suggestion := suggest(neededRole{Named: procedure.Named{Name: name}})
-		in := c.Choose("role."+name, label, suggestion, "", others).WithHint(hint).Required()
+		suggestion := s.suggest(neededRole{Named: procedure.Named{Name: name}})
+		in := s.Choose("role."+name, label, suggestion, "", others).WithHint(hint).Required()
 		if in.Value() != "" {
-			c.file.SetPost(ui.OutsideUnit, officerOf(in.Value()), nil)
+			s.file.SetPost(ui.OutsideUnit, officerOf(in.Value()), nil)
 		}
 	}
 
 	staff := len(unit.Officers) // counted before askOfficer adds any
 	hasAnswers := func(r neededRole) bool { return r.needsPerson }
 	if staff < 1 && slices.ContainsFunc(roles, hasAnswers) {
-		askOfficer(ui.OutsideUnit, c.Tr("Who enters the answers of outside bodies?"),
-			c.Tr("This person records the answers for the roles that you gave to “Outside bodies”. Answers to child cases are recorded by the desk instead. Time spent waiting for an answer is not charged to your units."))
+		askOfficer(ui.OutsideUnit, s.Tr("Who enters the answers of outside bodies?"),
+			s.Tr("This person records the answers for the roles that you gave to “Outside bodies”. Answers to child cases are recorded by the desk instead. Time spent waiting for an answer is not charged to your units."))
 	}
 	if staff < 2 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson && r.needsTwo }) {
-		askOfficer(outsideSecond, c.Tr("Second person"), c.Tr("Some steps must be entered by a different person from the one who entered an earlier step."))
+		askOfficer(outsideSecond, s.Tr("Second person"), s.Tr("Some steps must be entered by a different person from the one who entered an earlier step."))
 	}
 
 	for _, role := range roles {
-		c.giveRole(role, ui.OutsideUnit)
+		s.giveRole(role, ui.OutsideUnit)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/cases"
@@ -33,7 +34,15 @@ var (
 	unitName      = regexp.MustCompile(`^(phong|vanphong|trungtam|bophan|ban|lanhdao|thuongtruc|ubnd|uyban|motcua|congan)|(office|department|division|desk|leaders|centre)$`)
 	committeeName = regexp.MustCompile(`^(ubnd|uybannhandan|peoplescommittee)`)
 	headPost      = regexp.MustCompile(`^(quyen|q)?(chutich|truong|giamdoc|chanh|chihuytruong|chair|head|director|chief|manager|(ct|tp|gd|cvp)(ubnd|$))`)
-	chairPost     = regexp.MustCompile(`^(quyen|q)?(chutich|ct|chair(man|woman)?)(ubnd|uybannhandan|xa|phuong|of|$)`)
+	deputyPost    = regexp.MustCompile(`^(pho|p|deputy|vice)(chutich|ct|chair(man|woman)?)(ubnd|uybannhandan|xa|phuong|thuongtruc|of|$)`)
+	// otherBody matches the bodies that share a building with the People's Committee, and have a chair of their own.
+	otherBody = regexp.MustCompile(`hdnd|hoidongnhandan|council|mttq|mattran|danguy`)
+	// ownBody matches the People's Committee, and the office that it shares with the People's Council.
+	ownBody = regexp.MustCompile(`ubnd|uybannhandan|committee|vanphong|vp|office`)
+	// casePost matches the job titles of people who handle cases, and supportPost the exceptions, such as a driver.
+	casePost    = regexp.MustCompile(`chuyenvien|cansu|congchuc|vienchuc|canbo|^(cv|cc|pho|ptp|pgd|pcvp)|tiepnhan|motcua|tiepcongdan|thanhtra|diachinh|xaydung|moitruong|vanhoa|xahoi|thongke|officer|specialist|deputy|clerk|inspector|` + registry + "|" + civilStatus)
+	supportPost = regexp.MustCompile(`laixe|taixe|baove$|baovecoquan|tapvu|laocong|phucvu$|ketoan|thuquy|driver|guard|security|cleaner|accountant|cashier`)
+	chairPost   = regexp.MustCompile(`^(quyen|q)?(chutich|ct|chair(man|woman)?)(ubnd|uybannhandan|xa|phuong|of|$)`)
 )
 
 // Patterns for the cells of a pasted staff list. They match the original text, without [i18n.Fold].
@@ -44,7 +53,7 @@ var (
 	leadingNumber = regexp.MustCompile(`^(\d+|[IVX]+|[A-Z])[.)] +`)
 	postSeparator = regexp.MustCompile(`(?i)[,;/]| [-–] | kiêm | và | and `)
 	personName    = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^[\pL\pM][\pL\pM .'’-]+$`)
+		return regexp.MustCompile(`^[\pL\pM][\pL\pM .'’-]+(\([\pL\pM\d .-]+\)| \d)?$`)
 	})
 )
 
@@ -53,7 +62,8 @@ var (
 const maxNameLength = 80
 
 // isPersonName reports whether name looks like a person's name. It must start with a letter, and have only letters,
-// spaces, dots, apostrophes and hyphens. Its length must be from 2 to maxNameLength runes.
+// spaces, dots, apostrophes and hyphens. A mark that tells namesakes apart may follow, such as "(A)" or "2". Its
+// length must be from 2 to maxNameLength runes.
 func isPersonName(name string) bool {
 	return personName().MatchString(name) && utf8.RuneCountInString(name) <= maxNameLength
 }
@@ -100,7 +110,8 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string, err error) {
 		switch {
 		case hasOneText && !isNumberedPerson && unitName.MatchString(i18n.Fold(title)):
 			above.Unit = title
-		case isStray || !isPersonName(row.Name):
+		// A name that looks wrong is kept if its row has other cells, so that the user can correct it in the form.
+		case isStray || !strings.ContainsFunc(row.Name, unicode.IsLetter) || (hasOneText && !isPersonName(row.Name)):
 			skipped = append(skipped, cleanCell(strings.Join(words, " ")))
 		default:
 			row.fillFromAbove(above)
@@ -216,9 +227,30 @@ func readRow(cells []string, columns map[string]int) (row staffRow) {
 	return row
 }
 
-// hasPost reports whether any of the person's job titles matches pattern. One cell can hold several titles, as in
-// "Deputy secretary, Chair". Each title is normalised with [i18n.Fold] before matching.
+// posts returns the person's job titles, normalised with [i18n.Fold]. One cell can hold several titles, as in "Deputy
+// secretary, Chair".
+//
+// It omits posts in another body, such as the People's Council. If a title names no body, the unit decides.
+func (r staffRow) posts() (posts []string) {
+	isOfOtherBody := func(text string) bool { return otherBody.MatchString(text) && !ownBody.MatchString(text) }
+	for _, post := range postSeparator.Split(r.Post, -1) {
+		post = i18n.Fold(post)
+		if !isOfOtherBody(post) && !isOfOtherBody(post+" "+i18n.Fold(r.Unit)) {
+			posts = append(posts, post)
+		}
+	}
+	return posts
+}
+
+// hasPost reports whether any of the person's [staffRow.posts] matches pattern.
 func (r staffRow) hasPost(pattern *regexp.Regexp) bool {
-	posts := postSeparator.Split(r.Post, -1)
-	return slices.ContainsFunc(posts, func(post string) bool { return pattern.MatchString(i18n.Fold(post)) })
+	return slices.ContainsFunc(r.posts(), pattern.MatchString)
+}
+
+// handlesCases guesses from the person's job titles whether they work on cases. Without a title, the guess is no.
+func (r staffRow) handlesCases() bool {
+	return slices.ContainsFunc(r.posts(), func(post string) bool {
+		isOfCases := casePost.MatchString(post) || headPost.MatchString(post) || deputyPost.MatchString(post)
+		return isOfCases && !supportPost.MatchString(post)
+	})
 }

@@ -35,6 +35,10 @@ var pastedStaff = []struct{ name, pasted, want, skipped string }{
 		"quotation marks as ditto marks", "Lê Thu Hà\tMột cửa\nĐỗ Thị My\t\"\nVũ Anh\tVăn phòng\nHồ Cúc\t\"\n",
 		"Lê Thu Hà|Một cửa||; Đỗ Thị My|Một cửa||; Vũ Anh|Văn phòng||; Hồ Cúc|Văn phòng||", "",
 	},
+	{
+		"marks of namesakes, and a name to correct", "Nguyễn Thị Nga (A)\tMột cửa\nNguyễn Thị Nga 2\tMột cửa\nLê Thu H4\tMột cửa",
+		"Nguyễn Thị Nga (A)|Một cửa||; Nguyễn Thị Nga 2|Một cửa||; Lê Thu H4|Một cửa||", "",
+	},
 	{"in English", "Department\tName\tJob title\nDesk\tAnn O'Neil\tHead", "Ann O'Neil|Desk|Head|", ""},
 }
 
@@ -64,14 +68,16 @@ func TestPastedStaffThatLostLettersIsRefused(t *testing.T) {
 
 func TestChairAndUnitHeadsAreRecognisedFromJobTitles(t *testing.T) {
 	for post, want := range map[string][2]bool{
-		"Phó Bí thư, Chủ tịch UBND":  {true, true},
-		"Q. Chủ tịch phường":         {true, true},
-		"PBT - CT UBND":              {true, true},
-		"Bí thư, Chủ tịch HĐND":      {false, true},
-		"Phó Chủ tịch kiêm Giám đốc": {false, true},
-		"TP":                         {false, true},
-		"Phó Chủ tịch UBND":          {false, false},
-		"Phó Trưởng phòng":           {false, false},
+		"Phó Bí thư, Chủ tịch UBND":     {true, true},
+		"Q. Chủ tịch phường":            {true, true},
+		"PBT - CT UBND":                 {true, true},
+		"Bí thư, Chủ tịch HĐND":         {false, false},
+		"Chair of the People's Council": {false, false},
+		"Chánh Văn phòng HĐND và UBND":  {false, true},
+		"Phó Chủ tịch kiêm Giám đốc":    {false, true},
+		"TP":                            {false, true},
+		"Phó Chủ tịch UBND":             {false, false},
+		"Phó Trưởng phòng":              {false, false},
 	} {
 		if r := (staffRow{Post: post}); [2]bool{r.hasPost(chairPost), r.hasPost(headPost)} != want {
 			t.Errorf("%q: chair and head are not %v", post, want)
@@ -86,7 +92,7 @@ func TestUnitRolesAreInferredFromAbbreviatedUnitNames(t *testing.T) {
 		{staffRow: staffRow{Unit: "VP HĐND&UBND"}},
 	}}
 	for i, role := range []string{"one_stop", "kinh_te", "van_phong"} {
-		if found := s.likelyStaffFor(role); len(found) != 1 || found[0].Unit != s.staff[i].Unit {
+		if found := s.likelyStaffFor(role, s.staff); len(found) != 1 || found[0].Unit != s.staff[i].Unit {
 			t.Errorf("%s is guessed to be %v", role, found)
 		}
 	}
@@ -99,7 +105,7 @@ func FuzzParseStaff(f *testing.F) {
 	f.Fuzz(func(t *testing.T, pasted string) {
 		rows, _, _ := parseStaff(pasted)
 		for _, r := range rows {
-			if !isPersonName(r.Name) || cleanCell(r.Unit) != r.Unit {
+			if r.Name == "" || cleanCell(r.Unit) != r.Unit {
 				t.Errorf("%q does not survive the form", r)
 			}
 		}

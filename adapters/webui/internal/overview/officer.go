@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/caselist"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -31,6 +32,7 @@ type officerPage struct {
 
 	Periods     ui.PeriodMenu
 	ReassignURL string // "" unless the user can reassign the officer's cases
+	AbsenceURL  string // "" unless the user can record the officer's leave
 
 	Charts []weekChart
 	Steps  []stepWorkRow
@@ -146,6 +148,9 @@ func (b *officerBuilder) page() officerPage {
 	isColleague := !b.IsElsewhere(b.district.District)
 	if log.Pending > 0 && isColleague && b.Leads(log.Officer) {
 		page.ReassignURL = caselist.ReassignURL(log.Officer)
+	}
+	if isColleague && b.Client.Can(b.Ctx(), auth.OpLeaveRecord, log.Officer) == nil {
+		page.AbsenceURL = ui.BuildURL(ui.AbsencePath, url.Values{"officer": {log.Officer}})
 	}
 	return page
 }

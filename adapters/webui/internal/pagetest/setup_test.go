@@ -67,7 +67,7 @@ func TestSetupCreatesWardThatRunsEveryShippedProcedure(t *testing.T) {
 	page := act.post("", address, filledIn(act.get("", address), finish))
 	act.expect(page, http.StatusUnprocessableEntity, "Hãy điền vào đây")
 	page = act.post("", address, filledIn(page, url.Values{"ward": {"Phường An Hòa"}, "pasted": {wardStaff + "\nAi Đó\tNơi khác"}}))
-	act.expect(page, http.StatusOK, "trùng tên", "Lê Thu Hà, Giám đốc")
+	act.expect(page, http.StatusOK, "trùng tên", "Lê Thu Hà (halt), Giám đốc")
 	page = act.post("", address, filledIn(page, url.Values{"pasted": {wardStaff}, "remove": {"11"}}))
 	if n := len(filledIn(page, nil)["staff.name"]); n != 11 {
 		t.Errorf("%d people after pasting again", n)
@@ -146,7 +146,7 @@ Lý Thị Thu	Phòng Kinh tế, Hạ tầng và Đô thị	Chuyên viên
 Bùi Văn Sơn	Địa chính	Chuyên viên`)
 	b.Click("Chứng thực bản sao")
 	b.Submit("Thêm vào danh sách")
-	b.Expect("Mã chỉ gồm chữ cái", "Hãy viết như ten@phuong.gov.vn", "một lần: Đỗ Thị My.", "6 đơn vị")
+	b.Expect("Mã chỉ gồm chữ cái", "Hãy viết như ten@phuong.gov.vn", "Đỗ Thị My: trùng tên", "6 đơn vị")
 	b.Inspect("setup")
 	b.Type("Mã cơ quan", "h99.12.07")
 	b.Submit("Gộp “TT PVHCC” vào “Trung tâm")
@@ -167,7 +167,7 @@ Bùi Văn Sơn	Địa chính	Chuyên viên`)
 		units = append(units, fmt.Sprint(u.Title.VI, " ", len(u.Officers), " ", u.Head, " ", u.Parent))
 	}
 	slices.Sort(units)
-	want := []string{"Phòng Kinh tế, Hạ tầng và Đô thị 3 huypq ubnd", "Trung tâm Phục vụ hành chính công 3 halt ubnd", "UBND 1 anhnd "}
+	want := []string{"Phòng Kinh tế, Hạ tầng và Đô thị 3 huypq ubnd", "Trung tâm Phục vụ hành chính công 4 halt ubnd", "UBND 1 anhnd "}
 	if !slices.Equal(units, want) || f.Code != "H99.12.07" || f.People()["halt"].Email != "ha.lt@xa.example" {
 		t.Errorf("the ward is\n%s", exported.File)
 	}
@@ -182,7 +182,7 @@ func TestSetupRequiresChoosingWardChairIfNoJobTitleIdentifiesOne(t *testing.T) {
 	act.expect(act.post("", address, filledIn(page, url.Values{"chair": {"no chair"}, "finish": {"1"}})), http.StatusSeeOther)
 	page = act.post("xa-a:halt", "/admin/district", filledIn(act.get("xa-a:halt", "/admin/district"), url.Values{"chair": {"mydt"}, "code": {"H99.1"}}))
 	digest := regexp.MustCompile(`name="confirm" value="(\w+)"`).FindStringSubmatch(page.text)[1]
-	act.expect(act.post("xa-a:halt", "/admin/district", filledIn(page, url.Values{"confirm": {digest}})), http.StatusSeeOther)
+	act.expect(act.post("xa-a:halt", "/admin/district", filledIn(page, url.Values{"confirm": {digest}})), http.StatusOK, "Phiếu mời")
 	act.expect(act.get("xa-a:halt", "/admin"), http.StatusOK, "Mã cơ quan: H99.1; Chủ tịch: Đỗ Thị My")
 	exported, err := admin.For(act.in("xa-a")).DistrictFile(t.Context())
 	if act.check(err); source.District("", []byte(exported.File)).File.Unit("mot-cua").Parent != "committee" {
@@ -252,11 +252,96 @@ func TestSetupPageTruncatesLongCellsAndErrorListsOfPastedStaffList(t *testing.T)
 		strings.Repeat("Lê Hà\t\tVăn thư\n", 151) + strings.Repeat("?\n", 130)
 
 	page := act.post("", address, filledIn(act.get("", address), url.Values{"ward": {"An Hòa"}, "pasted": {pasted}}))
-	act.expect(page, http.StatusOK, "và 30 mục khác", "và 50 mục khác")
+	act.expect(page, http.StatusOK, "và 30 mục khác")
+	page = act.post("", address, filledIn(page, url.Values{"pasted": {pasted}}))
+	act.expect(page, http.StatusOK, "và 30 mục khác", "và 52 mục khác")
 	if listed := strings.Count(page.text, "“?”"); listed != 100 {
 		t.Errorf("%d skipped rows are listed", listed)
 	}
 	if strings.Contains(page.Body.String(), strings.Repeat("x", 301)) {
 		t.Error("the page repeats the long cell")
 	}
+}
+
+// setUpWard finishes the set-up with the pasted staff and the form's own guesses, and returns the ward's file.
+func setUpWard(t *testing.T, pasted string, more url.Values) *organisation.File {
+	t.Helper()
+	act, address := newSetup(t)
+	page := act.post("", address, url.Values{
+		"ward": {"Xã A"}, "pasted": {pasted}, "procedures": {"certified-copy", "birth-registration", "assigned-task"},
+	})
+	more.Set("administrator", "khoatv")
+	page = act.post("", address, filledIn(page, more))
+	for range 2 { // the first press may show warnings
+		if page.Code != http.StatusSeeOther {
+			page = act.post("", address, filledIn(page, url.Values{"finish": {"1"}}))
+		}
+	}
+	if page.Code != http.StatusSeeOther {
+		t.Fatalf("the set-up is not finished:\n%s", page.text)
+	}
+	return source.District("", []byte(act.districtFile())).File
+}
+
+func rolesOf(f *organisation.File, id string) string {
+	var roles []string
+	for _, unit := range f.Units {
+		for _, officer := range unit.Officers {
+			if officer.ID == id {
+				roles = append(roles, officer.Roles...)
+			}
+		}
+	}
+	return strings.Join(slices.Sorted(slices.Values(roles)), " ")
+}
+
+func TestSetupGivesNobodyARoleOnlyBecauseOfTheirUnit(t *testing.T) {
+	const support = `
+Hà Văn Lái	Văn phòng HĐND và UBND	Nhân viên lái xe
+Tô Văn Vệ	Văn phòng HĐND và UBND	Bảo vệ
+Cao Thị Vụ	Trung tâm Phục vụ hành chính công	Tạp vụ
+Ngô Văn Trống	Trung tâm Phục vụ hành chính công`
+	for _, council := range []string{
+		"Đinh Văn Đồng\tLãnh đạo UBND\tChủ tịch HĐND\n",
+		"Đinh Văn Đồng\tLãnh đạo HĐND\tChủ tịch\n",
+	} {
+		f := setUpWard(t, council+wardStaff+support, url.Values{})
+		for _, id := range []string{"dongdv", "laihv", "vetv", "vuct", "trongnv"} {
+			if roles := rolesOf(f, id); roles != organisation.ListReader {
+				t.Errorf("%s has the roles %q", id, roles)
+			}
+		}
+		leaders := f.Unit("lanh-dao-ubnd")
+		if signers := leaders.OfficersInRole("signer"); !slices.Equal(signers, []string{"anhnd", "bichvt"}) {
+			t.Errorf("the signers are %v, want the committee's chair and deputy chair", signers)
+		}
+		if leaders.Head != "anhnd" || f.Unit("committee").Head != "anhnd" || rolesOf(f, "tamhm") != "officer" {
+			t.Errorf("the ward is\n%s", source.FormatDistrict(f))
+		}
+	}
+
+	// The user knows better than the guess.
+	workers := []string{"anhnd", "bichvt", "halt", "halt2", "khoatv", "lanmt", "tamhm", "huypq", "sonbv", "thult", "trongnv"}
+	f := setUpWard(t, wardStaff+support, url.Values{"workers": workers})
+	if rolesOf(f, "trongnv") != "officer one_stop" || rolesOf(f, "mydt") != organisation.ListReader {
+		t.Errorf("the ticks were not followed:\n%s", source.FormatDistrict(f))
+	}
+}
+
+func TestSetupKeepsNamesakes(t *testing.T) {
+	const post = "\tPhòng Văn hóa - Xã hội\tChuyên viên"
+	const namesakes = "\nNguyễn Thị Nga (A)" + post + "\nTrần Văn Hùng" + post + "\nTrần Văn Hùng" + post
+	people := setUpWard(t, wardStaff+namesakes, url.Values{}).People()
+	for login, name := range map[string]string{"ngant": "Nguyễn Thị Nga (A)", "hungtv": "Trần Văn Hùng", "hungtv2": "Trần Văn Hùng"} {
+		if people[login].Name != name {
+			t.Errorf("%s is %q, want %q", login, people[login].Name, name)
+		}
+	}
+
+	// A row that is pasted a second time may be a namesake too, so the page says that it was left out.
+	act, address := newSetup(t)
+	page := act.post("", address, url.Values{"pasted": {namesakes}})
+	act.expect(page, http.StatusOK, "Trần Văn Hùng: trùng tên", "Trần Văn Hùng (hungtv2), Chuyên viên")
+	page = act.post("", address, filledIn(page, url.Values{"pasted": {"Trần Văn Hùng" + post}}))
+	act.expect(page, http.StatusOK, "không được thêm lại: Trần Văn Hùng.")
 }

@@ -64,6 +64,12 @@ func (p *post) allows(right *auth.Right, officer string) bool {
 		return true
 	}
 
+	// Leave excuses time and lends an officer's powers to the substitute, so a head may not record their own leave, or
+	// that of an officer who also heads a unit elsewhere.
+	if right.Operation == auth.OpLeaveRecord && officer != "" {
+		return reach == auth.ReachUnits && p.Organisation.IsBelow(officer, p.Officer)
+	}
+
 	// Organisation is nil if the caller belongs to another district. An officer here with the same id is then somebody
 	// else.
 	isOwnData := p.Organisation != nil && (officer == "" || officer == p.Officer)

@@ -10,9 +10,11 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/runtime/directory"
 )
 
 // DistrictsByLogin returns the districts to search when an officer signs in without naming their district. Officers
@@ -41,26 +43,32 @@ func (svc *Service) DistrictsByLogin(ctx context.Context, login string) (asLogin
 // [signOnLogin]. If the file is accepted, checkLogins adds a warning for each e-mail address that is in use elsewhere.
 func (o *organisations) checkLogins(file *checkedFile) error {
 	people := file.People()
-	if err := checkDistinctLogins(people); err != nil {
-		return err
-	}
-
-	owners := map[string]string{}
-	for _, unit := range file.Units {
-		for id, person := range people {
-			if login := signOnLogin(id, person); login != "" && unit.HasMember(id) {
-				owners[login] = id
+	lineage := append(o.allContinued(file.File), file.District)
+	kept := map[string]bool{} // the officers who already sign in under exactly the name that the file gives them
+	for _, district := range lineage {
+		if org, current := o.withNames(district); org != nil {
+			for _, id := range org.People() {
+				kept[id] = kept[id] || current[id].Login == people[id].Login
 			}
 		}
 	}
-	lineage := append(o.allContinued(file.File), file.District)
+	if err := checkDistinctLogins(people, kept); err != nil {
+		return cmp.Or(errmap.Wrap(o.err), err)
+	}
+
+	owners, added := map[string]string{}, map[string]string{}
+	for id, person := range people {
+		login := signOnLogin(id, person)
+		if login == "" || !slices.ContainsFunc(file.Units, func(u organisation.Unit) bool { return u.HasMember(id) }) {
+			continue
+		}
+		owners[login] = id
+		if !kept[id] {
+			added[login] = id
+		}
+	}
 
 	if file.opts.By != configlog.CommandLine { // the operator administers every district
-		added := maps.Clone(owners)
-		for _, district := range lineage {
-			current := o.logins(district)
-			maps.DeleteFunc(added, func(login, id string) bool { return current[login] == id })
-		}
 		home, author := o.author(file.File, file.opts.By)
 		if err := o.checkLoginsAreFree(added, lineage, home, author); err != nil {
 			return err
@@ -154,24 +162,67 @@ func signOnLogin(id string, person organisation.Person) string {
 }
 
 // checkDistinctLogins returns ErrInvalid if two of the people, who are keyed by officer id, would sign in under the
-// same name. People without a login sign in with their id.
-func checkDistinctLogins(people map[string]organisation.Person) error {
-	owners := map[string]string{}
-	for _, id := range slices.Sorted(maps.Keys(people)) {
-		login := people[id].Login
-		if other, isID := people[login]; isID && other.Login == "" { // the other officer signs in with their id
-			return errLoginTaken(i18n.T("the officer “%s” already uses the login “%s”", cmp.Or(other.Name, login), login))
-		}
+// same name, in any letter case. People without a login sign in with their id.
+//
+// Two names may differ only in case if both officers are in kept, or if both are plain ids, which a program may have
+// chosen. Each of the two then signs in with the exact spelling.
+func checkDistinctLogins(people map[string]organisation.Person, kept map[string]bool) error {
+	nameOf := func(id string) string { return cmp.Or(people[id].Login, id) }
+	isPlainID := func(id string) bool { return signOnLogin(id, people[id]) == "" }
 
-		login = signOnLogin(id, people[id])
-		if owner, isTaken := owners[login]; isTaken {
-			return errLoginTaken(i18n.T("“%s” and “%s” have the same login “%s”", owner, id, login))
+	owners := map[string][]string{}
+	for _, id := range slices.Sorted(maps.Keys(people)) {
+		login := organisation.FoldLogin(nameOf(id))
+		for _, other := range owners[login] {
+			isTolerated := (kept[id] && kept[other]) || (isPlainID(id) && isPlainID(other))
+			if isTolerated && nameOf(id) != nameOf(other) {
+				continue
+			}
+			for _, holder := range []string{id, other} {
+				if isPlainID(holder) {
+					name := cmp.Or(people[holder].Name, holder)
+					return errLoginTaken(i18n.T("the officer “%s” already uses the login “%s”", name, holder))
+				}
+			}
+			return errLoginTaken(i18n.T("“%s” and “%s” have the same login “%s”", other, id, login))
 		}
-		if login != "" {
-			owners[login] = id
-		}
+		owners[login] = append(owners[login], id)
 	}
 	return nil
+}
+
+// FreeLogin derives a login from a person's name, as [organisation.NewID] does. It is not the login or id of any
+// officer in a reachable district or in a scheduled file, and isUsed returns false for it.
+func (svc *Service) FreeLogin(ctx context.Context, name string, isUsed func(string) bool) (string, error) {
+	districts, err := svc.ReachableMetadata(ctx)
+	if err != nil {
+		return "", err
+	}
+	plans, err := svc.UncheckedPlans(ctx, "")
+	if _, err := directory.Missing(err); err != nil {
+		return "", err
+	}
+
+	scheduled := map[string]bool{}
+	for _, plan := range plans {
+		for id, person := range source.District("", plan.File).People() {
+			scheduled[id] = true
+			scheduled[organisation.FoldLogin(cmp.Or(person.Login, id))] = true
+		}
+	}
+
+	orgs := &organisations{service: svc, ctx: ctx}
+	login := organisation.NewID(name, func(login string) bool {
+		return isUsed(login) || scheduled[login] || slices.ContainsFunc(districts, func(meta *configlog.Metadata) bool {
+			if !meta.MayHaveLogin(login, false) && !meta.MayHaveLogin(login, true) {
+				return false
+			}
+			org, people := orgs.withNames(meta.District)
+			hasLogin := func(id string) bool { return organisation.FoldLogin(cmp.Or(people[id].Login, id)) == login }
+			return org != nil && slices.ContainsFunc(org.People(), hasLogin)
+		})
+	})
+	return login, errmap.Wrap(orgs.err)
 }
 
 // logins returns the ids of a district's current staff, keyed by [signOnLogin]. Store errors are saved in o.err.

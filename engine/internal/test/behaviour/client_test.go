@@ -422,6 +422,12 @@ func (p *probed) questions() []question {
 			storm := admin.Closure{Districts: []string{"ward"}, From: April, Reason: i18n.Verbatim("Storm")}
 			return admin.For(c).CloseDays(ctx, storm)
 		}},
+		{"RecordLeave", changing, func(ctx ctx, c client, _ string) (any, error) {
+			return admin.For(c).RecordLeave(ctx, admin.LeaveChange{Leave: engine.Leave{Officer: "binh", From: April, To: April}, DryRun: true})
+		}},
+		{"FreeLogin", 0, func(ctx ctx, c client, _ string) (any, error) {
+			return admin.For(c).FreeLogin(ctx, "Đỗ Thị My", func(string) bool { return false })
+		}},
 		{"Join", changing | refused, func(ctx ctx, c client, _ string) (any, error) {
 			return admin.For(c).Join(ctx, admin.Joining{Districts: []string{"ward"}})
 		}},

@@ -217,7 +217,7 @@ func TestAuditDetectsDistrictMetadataThatDiffersFromConfigLog(t *testing.T) {
 	const stored = `{"district":"ward-1","title":{"vi":"Xã số 1","en":"Ward number 1"},` +
 		`"position":11,"began":"1970-01-01T00:00:00.000001Z","changed_at":"1970-01-01T00:00:00.000001Z",` +
 		`"decided_until":"2026-12-31T17:00:00Z","codes":["ward-1"],"overseers":{"auditor":["ward-0:office"]},"bound":["ward-0"],` +
-		`"runs":[{"n":"permit","v":1}],"login_hashes":"84S/eZQ5kPk="}`
+		`"runs":[{"n":"permit","v":1}],"login_marks":"84S/eZQ5kPk="}`
 	if string(value) != stored {
 		t.Errorf("the metadata is %s", value)
 	}

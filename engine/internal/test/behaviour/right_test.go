@@ -50,7 +50,8 @@ func TestOnlyOperationsInPermissionTableSucceed(t *testing.T) {
 				reach = auth.ReachNothing
 			}
 			try(reach >= auth.ReachOwn, who, "ward", "")
-			try(reach >= auth.ReachOwn, who, "ward", p.officer)
+			isOwnLeave := r.Operation == auth.OpLeaveRecord && reach == auth.ReachUnits
+			try(reach >= auth.ReachOwn && !isOwnLeave, who, "ward", p.officer)
 			try(reach >= auth.ReachDistrict, who, "ward", p.colleague)
 			if p.led != "" {
 				try(reach >= auth.ReachUnits, who, "ward", p.led)
