@@ -128,6 +128,8 @@ func answers(field *procedure.Field) []string {
 		return field.Values
 	case procedure.PersonalNumber:
 		return []string{"001226000001", "079150000002"}
+	case procedure.Date:
+		return []string{"1950-01-01", "2026-11-02"}
 	}
 
 	if field.Name == procedure.Phone {

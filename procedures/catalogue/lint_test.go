@@ -79,7 +79,8 @@ func TestNumberFieldsRefuseValuesBelowOne(t *testing.T) {
 				if f == nil || f.Type != procedure.Integer && f.Type != procedure.Money || f.Name == procedure.FeePaid { // the engine refuses a negative fee
 					continue
 				}
-				if f.Min != "1" && !slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool {
+				isFee := f.Name == procedure.FeeDue && f.Min == "0" // an applicant may be exempt
+				if f.Min != "1" && !isFee && !slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool {
 					return !b.Refuse.IsZero() && b.When != nil && strings.Contains(b.When.Source, "data."+n.Name+" < 1")
 				}) {
 					t.Errorf("%s, %s: any %s will do", m.Name, trans.Event, n.Name)

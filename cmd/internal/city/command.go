@@ -187,6 +187,11 @@ func (c *City) fillCommand(cmd *engine.Command, at site, trans *procedure.Transi
 		if field := at.Field(need.Name); field != nil && !field.MayFill(filler) {
 			continue
 		}
+		// A random value would contradict its formula, or give a fee that the random payments do not match.
+		isOfFormula := func(f *procedure.Formula) bool { return f.Field.Name == need.Name || f.Reads(need.Name) }
+		if need.Optional && slices.ContainsFunc(at.Formulas, isOfFormula) {
+			continue
+		}
 		// An officer hands in the application's papers again only to mend them, which scripts do with addOptional.
 		isOnFile := at.Document(need.Name) != nil && slices.Contains(at.Open.Needs, procedure.Need{Name: need.Name})
 		if need.Optional && isOnFile && !slices.Contains(trans.By, procedure.ByApplicant) {
@@ -216,7 +221,8 @@ func (c *City) fillCommand(cmd *engine.Command, at site, trans *procedure.Transi
 }
 
 // addInput sets the named input of a command to a random value. The input can be a data field, a document to upload, a
-// reason, or the name of a document that the applicant has yet to supply. Any other name is ignored.
+// reason, or the name of a document that the applicant has yet to supply. A computed field, and any other name, is
+// ignored.
 func (c *City) addInput(cmd *engine.Command, at site, name string) {
 	switch f := at.Field(name); {
 	case name == procedure.NeedLacks:
@@ -231,7 +237,7 @@ func (c *City) addInput(cmd *engine.Command, at site, name string) {
 		}
 	case name == procedure.NeedReason:
 		cmd.Input[name] = pick(c, reasons).In(c.Lang)
-	case f != nil:
+	case f != nil && f.Computed == "":
 		cmd.Input[name] = c.randomValue(f, at.district)
 	case at.Document(name) != nil:
 		cmd.Input[name] = c.newAttachment(name + " " + strconv.FormatUint(c.rng.Uint64(), 36))
