@@ -12,7 +12,7 @@ func TestCounterShowsComputedFeeBeforeItIsTaken(t *testing.T) {
 		"procedure": {"certified-copy"}, "id": {"1"}, "value.requester": {"Lê Văn Tám"},
 		"number.copies": {"3"}, "number.pages": {"5"}, "paper.original": {"on"}, "paper.copy": {"on"}, "reload": {"1"},
 	}
-	act.expect(act.post("em", "/reception", form), http.StatusOK, "Phí phải nộp: 21.000 đồng")
+	act.expect(act.post("em", "/reception", form), http.StatusOK, "Phí phải nộp: <b>21.000 đồng</b>")
 
 	form.Del("reload")
 	receipt := act.submit("em", "/reception", form)
