@@ -11,6 +11,7 @@ import (
 	"cel.dev/cel-go/common/ast"
 	"cel.dev/cel-go/common/operators"
 	"cel.dev/cel-go/common/types"
+	"cel.dev/cel-go/common/types/ref"
 )
 
 // decimalPlaces is the maximum number of digits after the point in a Decimal value.
@@ -52,16 +53,16 @@ func fromMillionths(n int64) string {
 
 // decimalLiteral returns the number that the author wrote as the literal d, such as 0.1. CEL has parsed it as a float,
 // whose shortest form has the same digits, if there were at most 15.
-func decimalLiteral(d types.Double) *big.Rat {
-	exact, _ := new(big.Rat).SetString(strconv.FormatFloat(float64(d), 'f', -1, 64))
+func decimalLiteral(d ref.Val) *big.Rat {
+	exact, _ := new(big.Rat).SetString(fmt.Sprint(d.Value()))
 	return exact
 }
 
-// convertLiteral replaces e, which is the literal d, with its exact number.
-func (gc *guardCheck) convertLiteral(e ast.Expr, d types.Double) {
-	number := numberOf(decimalLiteral(d))
+// convertLiteral replaces e, a literal with a point, with its exact number.
+func (gc *guardCheck) convertLiteral(e ast.Expr) {
+	number := numberOf(decimalLiteral(e.AsLiteral()))
 	if types.IsError(number) { // too large
-		gc.unsupported(fmt.Sprint(d))
+		gc.unsupported(fmt.Sprint(e.AsLiteral().Value()))
 		return
 	}
 	e.SetKindCase(ast.NewExprFactory().NewLiteral(e.ID(), number))

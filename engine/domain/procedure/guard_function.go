@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"math/big"
 	"reflect"
 	"slices"
@@ -66,7 +67,8 @@ var functions = map[string]function{
 
 // declareFunctions returns the options that add the functions table to a CEL environment.
 func declareFunctions() (options []cel.EnvOption) {
-	for name, f := range functions {
+	for _, name := range slices.Sorted(maps.Keys(functions)) {
+		f := functions[name]
 		var overloads []cel.FunctionOpt
 		for i, signature := range f.signatures {
 			last := len(signature) - 1

@@ -28,7 +28,7 @@ func (c *Case) previewComputed(doc *view.Preview, after *casefile.Case) {
 		doc.Effects = append(doc.Effects, newReplacement(c.title(c.Labels.Data, value.Name), was, c.value(&value)))
 	}
 
-	if difference := c.feeDifference(c.File, after); difference != "" {
+	if difference := c.feeDifference(c.File, casefile.Facts{Case: after, Instant: after.At}); difference != "" {
 		title := c.title(c.Labels.Data, procedure.FeeDue)
 		addEffect(doc, title, difference, c.tr("to charge that, correct the fee as well"))
 		doc.Warnings = append(doc.Warnings, title+": "+difference+".")
@@ -36,19 +36,17 @@ func (c *Case) previewComputed(doc *view.Preview, after *casefile.Case) {
 }
 
 // feeDifference says what the fee's formula would give after a correction, if the correction changes that amount but
-// leaves the fee as it is; see [casefile.Case.HasFixedFee]. Otherwise it returns "". before and after are the case
-// without and with the correction.
-func (c *Case) feeDifference(before, after *casefile.Case) string {
+// leaves the fee as it is; see [casefile.Case.HasFixedFee]. Otherwise it returns "". before is the case without the
+// correction, and after describes the case with it.
+func (c *Case) feeDifference(before *casefile.Case, after casefile.Facts) string {
 	formula := c.Machine.Formula(procedure.FeeDue)
 	if formula == nil || formula.Field.Type != procedure.Money || !before.HasFixedFee() {
 		return ""
 	}
 
-	evaluate := func(file *casefile.Case) (procedure.Value, error) {
-		return formula.Eval(&casefile.Facts{Case: file, Instant: after.At, Zone: c.Calendar().Zone()})
-	}
-	was, _ := evaluate(before) // zero if the formula had no result
-	is, err := evaluate(after)
+	after.Zone = c.Calendar().Zone()
+	was, _ := formula.Eval(&casefile.Facts{Case: before, Instant: after.Instant, Zone: after.Zone}) // zero if it fails
+	is, err := formula.Eval(&after)
 	due := after.Value(procedure.FeeDue).Int
 	if err != nil || is == was || is.Int == due {
 		return ""
@@ -72,8 +70,5 @@ func (c *Case) feeDifferenceOf(e *journal.Entry) string {
 	}
 
 	before := c.History.CaseBefore(e.Seq)
-	after := before.Clone()
-	after.ApplyData(e)
-	after.At = e.At
-	return c.feeDifference(before, after)
+	return c.feeDifference(before, casefile.Facts{Case: before, Draft: e, Instant: e.At})
 }
