@@ -35,7 +35,8 @@ func (d *env) stands(name string) bool {
 }
 
 // wasReturnedSinceSubmitting reports whether the case has been sent back since the last transition from its current
-// step that takes the named document. It returns false if there was no such transition.
+// step that takes the named document. It returns false if there was no such transition, or if it had another
+// purpose and the document is the draft: the draft of a permit is not the draft of a refusal.
 func (d *env) wasReturnedSinceSubmitting(name string) bool {
 	submits := func(past casefile.PastTransition) bool {
 		made := d.declaredTransition(past)
@@ -45,7 +46,7 @@ func (d *env) wasReturnedSinceSubmitting(name string) bool {
 	isReturned := false
 	for _, past := range slices.Backward(d.c.Fold.Transitions) {
 		if submits(past) {
-			return isReturned
+			return isReturned && (name != procedure.Draft || past.Event == d.cmd.Event)
 		}
 		isReturned = isReturned || d.sentBack(past)
 	}

@@ -296,7 +296,7 @@ func TestAdminFormsRejectInvalidInputWithExplanationAndLeaveDistrictUnchanged(t 
 		{"absence?officer=binh", "to=2026-01-01", "sớm hơn ngày đầu"},
 		{"closure", "date=31/02/2026&reason=x", "Viết ngày như"},
 		{"closure", "date=2026-12-01&to=2062-12-01&reason=x", "không quá 60 ngày"},
-		{"closure", "date=2062-12-01&reason=x", "ngoài phạm vi"},
+		{"closure", "date=2062-12-01&sure.date=2062-12-01&reason=x", "ngoài phạm vi"},
 		{"year?year=2027", "closed=04/02+và+05/02+Tết", "Không đọc được “04/02 và 05/02 Tết”"},
 		{"year?year=2027", "worked=11/02+cho+20/02", "ngày thứ hai phải là ngày được nghỉ"},
 		{"file", "text=language:+1%0Adistrict:+xa-a", "Dòng 1"},

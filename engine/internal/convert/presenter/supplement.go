@@ -43,12 +43,13 @@ func (c *Case) isReturned(transition *procedure.Transition, document *decider.Fi
 	if !isDoneAgain || transition == nil || document.Name != procedure.Draft {
 		return false
 	}
+	isRepeated := casefile.CountOf(c.File.EventCounts, transition.Event) > 0 // otherwise this is another draft
 	sendsBack := slices.ContainsFunc(transition.Branches, func(b procedure.Branch) bool { return b.SendsBack })
-	return !sendsBack && !IsSupplement(c.Machine, c.File, transition, document.Name)
+	return isRepeated && !sendsBack && !IsSupplement(c.Machine, c.File, transition, document.Name)
 }
 
 // earlierFilesHelp returns help text for the upload field of a document that already has files. The text says whether
-// new files are added to those files or replace them. In a step that is done again, it names the files.
+// new files are added to those files or replace them. If the transition is repeated, it names the files.
 //
 // The result is "" if the document has no files, or if there is nothing to explain.
 func (c *Case) earlierFilesHelp(option *decider.Option, field *view.FormField) string {
@@ -64,7 +65,7 @@ func (c *Case) earlierFilesHelp(option *decider.Option, field *view.FormField) s
 		return c.stillAttached(filed)
 	case files > 1:
 		return c.tr("New files replace all %d earlier ones.", files)
-	case option.Transition != nil && !field.Required && casefile.CountOf(c.File.StateCounts, c.File.State) > 1:
+	case option.Transition != nil && !field.Required && casefile.CountOf(c.File.EventCounts, option.Event) > 0:
 		return c.stillAttached(filed)
 	}
 	return ""
