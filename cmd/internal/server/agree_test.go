@@ -273,6 +273,7 @@ func (w *town) try(t *rapid.T) {
 	}
 	command, form := w.fill(t, &option)
 	form.Set("etag", c.ETag)
+	form.Set("sure.-pending", c.ETag) // the page would first ask about a pending correction
 	// Whether some commands are possible depends on their input. A correction may have to wait for another that
 	// replaces the same value. The next unit determines which officers can be named. The period of a ruling determines
 	// who may make it. The office that is asked determines whether a date is needed.
@@ -312,6 +313,7 @@ func (w *town) fill(t *rapid.T, option *view.Option) (commandBody, url.Values) {
 		}
 		command.Input[f.Name] = value
 		form.Set("value."+f.Name, value)
+		form.Set("sure."+f.Name, value) // the page would first ask about an unlikely date
 	}
 	return command, form
 }

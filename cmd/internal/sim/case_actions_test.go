@@ -283,6 +283,20 @@ func pageForm(f formBody) url.Values {
 	return form
 }
 
+// answerQuestions adds to the form of option the answers with which its page goes on, as the API does without asking.
+func answerQuestions(form url.Values, option *view.Option, input map[string]any) {
+	form.Set("despite", "on") // a document is still missing
+	form.Set("sure.-pending", form.Get("etag"))
+	for _, f := range option.Form {
+		switch value := input[f.Name]; {
+		case f.IsDocument() && value == nil:
+			form.Set("returned."+f.Name, "unchanged")
+		case f.Format != "" && value != nil:
+			form.Set("sure."+f.Name, fmt.Sprint(value))
+		}
+	}
+}
+
 // options returns what an officer is offered in a case.
 func (w *world) options(name string, c *view.CaseDetail) []view.Option {
 	doc, _ := w.engine.As(identityOf(name)).Options(w.ctx, c.ID, engine.Command{}) // who may not see the case is offered nothing
@@ -424,7 +438,7 @@ func (w *world) prepareCommand(s step) *write {
 		form := pageForm(command.formBody)
 		form.Set("do", command.Event)
 		form.Set("etag", c.ETag)
-		form.Set("despite", "on") // the page would first warn of a document that is still missing
+		answerQuestions(form, &c.Next[i], command.Input)
 		wr.path, wr.body, wr.header = address, form, nil
 	}
 	return wr

@@ -61,7 +61,7 @@ func (d *env) whyIndispensable(field *procedure.Field) i18n.Text {
 	case field.Name == procedure.Address && d.isSentBy(procedure.ResultByPost):
 		return i18n.T("the result is to be sent by post")
 	case d.isRunningUntil(field.Name, trans) || (field.Type == procedure.Date && d.wasNeededByApology(field.Name)):
-		return i18n.T("a time limit runs until that date")
+		return i18n.T("a time limit depends on that date")
 	}
 
 	// A step that a return has cancelled requires nothing any more.
