@@ -378,7 +378,11 @@ func (c *Case) describeExtension(field *view.FormField, asked *decider.Field) {
 		choice.Value = decider.LimitText(sla.Limit{Limit: extension.Amount})
 		choice.Title = extension.Amount.Text().In(c.Lang)
 		if !extension.Due.IsZero() {
-			choice.Title = c.tr("extension::%s, until %s", choice.Title, c.FormatDue(extension.Due))
+			due := c.Calendar().Zone().FormatDate(c.Calendar().DueDate(extension.Due))
+			if most.Unit == calendar.WorkingMinute || most.Unit == calendar.Minute { // several amounts end on one day
+				due = c.FormatDue(extension.Due)
+			}
+			choice.Title = c.tr("extension::%s, until %s", choice.Title, due)
 		}
 		field.Extensions = append(field.Extensions, choice)
 	}

@@ -141,10 +141,8 @@ func (c *Case) play(cmd *decider.Command) error {
 	if err != nil {
 		return err
 	}
-	for i := range decision.Entries {
-		if err := c.History.Append(&decision.Entries[i]); err != nil {
-			return err
-		}
+	if err := c.History.Continue(decision.Entries, c.History.Until); err != nil {
+		return err
 	}
 	c.File = c.History.Case
 	return nil

@@ -443,7 +443,7 @@ func (p *probed) questions() []question {
 		{"Settings", 0, func(ctx ctx, c client, _ string) (any, error) { return notification.For(c).Settings(ctx, "") }},
 		{"Settings, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return notification.For(c).Settings(ctx, "chi") }},
 		{"Calls", 0, func(ctx ctx, c client, _ string) (any, error) { return notification.For(c).Calls(ctx) }},
-		{"RecordCall", changing, func(ctx ctx, c client, ref string) (any, error) {
+		{"RecordCall", ofCase | changing, func(ctx ctx, c client, ref string) (any, error) {
 			return nil, notification.For(c).RecordCall(ctx, ref, "")
 		}},
 		{"SetSettings", changing, func(ctx ctx, c client, _ string) (any, error) {
