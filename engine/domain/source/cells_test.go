@@ -112,3 +112,27 @@ func TestWriteCellsKeepsDatedLimitsAndLeftOutDays(t *testing.T) {
 		t.Errorf("more than the edited limit has changed:\n%s", written)
 	}
 }
+
+func TestEditorKeepsRemindersThatRepeat(t *testing.T) {
+	for _, path := range []string{"P30-reminders-repeat/renewal.yaml", "P32-an-opinion-is-chased/permit.yaml"} {
+		text, err := os.ReadFile("../../enginetest/testdata/" + path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		values := cellValues(text, i18n.VI)
+		values["version"] = "2"
+
+		written := source.WriteCells(text, values)
+		want := source.Read(text).Definition
+		if want.Version = 2; !reflect.DeepEqual(source.Read(written).Definition, want) {
+			t.Errorf("more than the version has changed:\n%s", written)
+		}
+	}
+
+	const warning = "warn_at: [1 ngày làm việc trước, mỗi 3 ngày làm việc sau]\n"
+	table := source.ReadTable(append(procedures.Skeleton("starter", i18n.VI), warning...), i18n.EN)
+	table.Version = "2"
+	if written := table.File(sortRole); !strings.Contains(string(written), warning) {
+		t.Errorf("the short file has lost its warnings:\n%s", written)
+	}
+}

@@ -93,6 +93,8 @@ func FuzzProcedure(f *testing.F) {
 		f.Add(readFile(f, p))
 	}
 	f.Add(readFile(f, "../../../procedures/testdata/base.yaml"))
+	f.Add(readFile(f, "../../enginetest/testdata/P30-reminders-repeat/renewal.yaml"))
+	f.Add(readFile(f, "../../enginetest/testdata/P32-an-opinion-is-chased/permit.yaml"))
 	f.Add(readFile(f, "../decider/testdata/procedure/objection.yaml"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		m, d, diags := Procedure("x.yaml", b, lookup)
