@@ -49,6 +49,9 @@ func (c *compiler) checkReturnedValues(g *graph, s int, child *Child) {
 
 	for _, pair := range child.Returns {
 		path := child.path(g.states[s]) + ".returns." + pair.To
+		if builder.def.field(pair.From).Computed != "" { // no transition supplies such a field
+			continue
+		}
 		if !builder.m.mayFill(pair.From) {
 			c.warn("C93", path, child.Procedure, pair.From)
 			continue

@@ -16,7 +16,10 @@ version: 1
 title: Survey
 legal: {basis: [Storm Act]}
 roles: {surveyor: Surveyor}
-data: {damaged: {type: boolean, title: Damaged}, day: {type: date, title: Day}}
+data:
+  damaged: {type: boolean, title: Damaged}
+  is_clear: {type: boolean, title: Clear, computed: "!data.damaged"}
+  day: {type: date, title: Day}
 open: {title: Ask, by: parent, to: look}
 states:
   look:
@@ -103,6 +106,8 @@ func TestLinterWarnsOfFaultsThatWouldStaySilent(t *testing.T) {
 			"a value that is never recorded", []string{"{road: damaged}", "{road: day}", "boolean, title: Road", "date, title: Road"},
 			"C93 opens.road.returns.road",
 		},
+
+		{"a value that is computed", []string{"{road: damaged}", "{road: is_clear}"}, ""},
 
 		{"a reminder after the wait", added("nudge: {title: Nudge, after: every 11 days}"), "C94 transitions.nudge.after"},
 		{"a reminder within the wait", added("nudge: {title: Nudge, after: every 9 days}"), ""},
