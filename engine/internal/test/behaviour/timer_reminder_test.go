@@ -56,7 +56,7 @@ func TestReminderDoesNotPreventReopening(t *testing.T) {
 
 	reason := map[string]any{engine.KeyReason: "wrong case"}
 	Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{Event: engine.Reopen, Actor: "binh", Input: reason})))
-	Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{Event: engine.Confirm, Actor: "chi"})))
+	Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{Event: engine.Confirm, Actor: "an"})))
 	wantReminders(c, id, 1, "10/03/2026 17:00")
 	c.CheckAudit()
 }
