@@ -235,6 +235,21 @@ func TestProcedureDiffReportsEachChangeToStepsPerformedByAnotherOffice(t *testin
 	}
 }
 
+func TestProcedureDiffReportsWhenTaskGivesUp(t *testing.T) {
+	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nroles: {desk: Desk}\n" +
+		"open: {title: File, by: desk, to: search}\nstates:\n  done: {title: Done, outcome: done}\n" +
+		"  search:\n    owner: desk\n    duty: Search\n    task: registry\n    attempts: 3\n    within: 2 hours\n" +
+		"    transitions:\n      found: {title: Found, by: program, to: done}\n" +
+		"      failed: {title: Failed, after: failure, to: done}\n"
+	before, _ := compile("p", []byte(file))
+	after, _ := compile("p", []byte(strings.Replace(file, "attempts: 3", "attempts: 5", 1)))
+
+	got := render.NewProcedureDiff(before, after, i18n.EN).Differences
+	if len(got) != 1 || got[0].Path != "states.search.attempts" || got[0].Was != "3" || got[0].Is != "5" {
+		t.Errorf("differences = %+v, want the attempts from 3 to 5", got)
+	}
+}
+
 func TestDiffNamesIssuedDocumentByTitle(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 3 ngày\n" +
 		"documents: {revocation: Order to revoke}\n" +
