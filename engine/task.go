@@ -55,7 +55,7 @@ func (e *Engine) Work(
 	}
 
 	limit := cmp.Or(e.limits[name], DefaultMaxHandlers)
-	return e.tasks.Work(ctx, name, limit, func(ctx context.Context, attempt task.Attempt) error {
+	return e.tasks.Work(ctx, name, limit, func(ctx context.Context, attempt task.Attempt) (bool, error) {
 		return e.runTask(context.WithValue(ctx, attemptKey{}, attempt.Number), attempt, name, h)
 	})
 }
@@ -84,7 +84,7 @@ func (e *Engine) runTask(
 	attempt task.Attempt,
 	name string,
 	handler func(context.Context, view.CaseDetail) (Command, error),
-) error {
+) (isCommitted bool, _ error) {
 	client := e.Operator().InDistrict(attempt.District)
 	var (
 		refusal   error // why the previous run's command failed
@@ -93,7 +93,7 @@ func (e *Engine) runTask(
 	for run := 0; ; run++ {
 		current, err := client.Case(ctx, attempt.Case.String())
 		if err != nil {
-			return err
+			return false, err
 		}
 
 		// A state that waits for the applicant to pay may name the same task, and must not run the worker.
@@ -103,21 +103,21 @@ func (e *Engine) runTask(
 			// The query did not see the journal entry that triggered this call. Queries hide entries dated in the
 			// future, and the engine that wrote this one may have a fast clock. Fail so that the call is retried;
 			// otherwise the task could be missed.
-			return errs.New(errs.ErrUnavailable, "the journal entry is dated later than this server's clock, so it cannot be processed yet")
+			return false, errs.New(errs.ErrUnavailable, "the journal entry is dated later than this server's clock, so it cannot be processed yet")
 		case current.Task != name || !awaitsProgram:
-			return nil
+			return false, nil
 		case current.Seq == refusedAt || run == maxTaskRuns:
 			// Running again now would not help: either the case is unchanged, or it keeps changing. Return the error,
 			// so that the task is retried later.
-			return refusal
+			return false, refusal
 		}
 
 		cmd, err := handler(ctx, current)
 		if err != nil {
-			return err
+			return false, err
 		}
 		if attempt.Commit.Err() != nil { // the handler was abandoned
-			return attempt.Commit.Err()
+			return false, attempt.Commit.Err()
 		}
 
 		// Derive the ID from the case's latest entry, so that the same command from another run on the same entry
@@ -129,7 +129,7 @@ func (e *Engine) runTask(
 		// A refusal or a conflict may mean that the case changed while the worker ran. The next iteration checks that.
 		_, err = client.Do(attempt.Commit, current.ID, cmd)
 		if !errors.Is(err, errs.ErrRefused) && !errors.Is(err, errs.ErrConflict) {
-			return err
+			return err == nil, err
 		}
 		refusal = err
 		refusedAt = current.Seq

@@ -118,7 +118,7 @@ func (m *Monitor) RecordRound(missing []string, timers map[string]time.Time) {
 	m.planned.Store(&Status{Missing: missing, Timers: timers})
 }
 
-// RecordOutage notes that district could not be reached just now. An empty district means the whole store.
+// RecordOutage notes that reading or writing district has just failed. An empty district means the whole store.
 func (m *Monitor) RecordOutage(district string) { m.outages.Store(district, m.localNow()) }
 
 // HadOutage reports whether district was unreachable at any time within the given period before now.

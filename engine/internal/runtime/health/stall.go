@@ -140,6 +140,7 @@ func (m *Monitor) endCommit(call pendingCommit, err error) {
 	isMixed := slices.ContainsFunc(call.changes, func(c store.Change) bool { return c.Row.District != district })
 	if !isMixed {
 		m.record(stallKey{work: Committing, district: district}, time.Since(call.began), err)
+		m.RecordOutage(district)
 	}
 }
 

@@ -50,6 +50,8 @@ type Lease struct {
 	Renewed time.Time
 	// IsRemote means that the worker is not an engine, and so needs one in order to report its result.
 	IsRemote bool `json:",omitempty"`
+	// IsOutdated means that the case has changed since the lease was granted, perhaps in what the worker objects to.
+	IsOutdated bool `json:",omitempty"`
 }
 
 // Key returns the key of the task's case.

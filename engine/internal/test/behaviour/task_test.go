@@ -15,6 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -161,6 +163,79 @@ func TestLeaseThatRunsOutWhileNoEngineIsUpUsesNoAttempt(t *testing.T) {
 	now = now.Add(2 * time.Minute)
 	if next := leaseAll(t, restarted)[0]; afterOutage.Attempt != 1 || next.Attempt != 2 {
 		t.Errorf("the attempts are %d and %d, want 1 and 2", afterOutage.Attempt, next.Attempt)
+	}
+}
+
+func TestFailureDuringOutageOfStoreUsesNoAttempt(t *testing.T) {
+	for _, then := range []string{"the lease runs out", "the worker reports a failure"} {
+		ctx, now, s := t.Context(), Monday, storetest.NewFaulty(memory.New(memory.Config{}))
+		c := CityWith(t, engine.Config{Store: s, SystemClock: func() time.Time { return now }, Skew: -1}, threeAttempts)
+		now = now.Add(time.Minute)
+		c.Act(c.OpenWithContact(""), "verify", "an")
+		now = now.Add(time.Minute)
+		lease := leaseAll(t, c)[0]
+
+		now = now.Add(time.Second)
+		s.Inject(storetest.Fault{Op: "Commit", Call: 1, Persistent: true})
+		cmd := found
+		cmd.IfMatch = lease.Case.ETag
+		_, outage := c.As(registryWorker).Do(ctx, lease.Case.ID, cmd)
+		if !errors.Is(outage, errs.ErrUnavailable) {
+			t.Fatalf("completing the task: %v", outage)
+		}
+		s.Inject(storetest.Fault{})
+
+		var attempts []int
+		for range 2 { // the second lease sees no outage
+			if then == "the worker reports a failure" {
+				Must(t, ErrOf(c.As(registryWorker).FailTask(ctx, "registry", lease.ID, errors.New("status 503"))))
+			}
+			now = now.Add(2 * time.Minute)
+			lease = leaseAll(t, c)[0]
+			attempts = append(attempts, lease.Attempt)
+		}
+		if !slices.Equal(attempts, []int{1, 2}) {
+			t.Errorf("if %s, the next attempts are %v, want 1 and 2", then, attempts)
+		}
+	}
+}
+
+func TestRejectedTaskRunsAgainIfItsCaseChangedDuringLease(t *testing.T) {
+	c, id := waitingCity(t, withTask.Replace(ProcedureTexts["permit"]))
+	reject := func(lease view.TaskLease) {
+		Must(t, ErrOf(c.As(registryWorker).FailTask(t.Context(), "registry", lease.ID, &errs.RejectedError{Err: errors.New("no")})))
+	}
+	lease := leaseAll(t, c)[0]
+	c.MustDo(id, engine.TakeBack, "an", Monday)
+	c.MustDo(id, "verify", "an", Monday)
+	Must(t, c.RunOnce(t.Context()))
+	reject(lease)
+
+	again := leaseAll(t, c)
+	if len(again) != 1 {
+		t.Fatal("the changed case was not leased again")
+	}
+	reject(again[0])
+	if len(leaseAll(t, c)) > 0 || c.CaseOf("ward", id).EventRejected == nil {
+		t.Error("the unchanged case did not become a dead letter")
+	}
+}
+
+// Up to release 0.11.0, the subscription of a task ran the handler itself, and parked the cases on which it failed.
+func TestTaskThatOlderReleaseParkedIsRunWhenDue(t *testing.T) {
+	c, id := waitingCity(t, withTask.Replace(ProcedureTexts["permit"]))
+	ctx, due := t.Context(), Monday.Add(time.Minute)
+	value := fmt.Sprintf(`{"Seq":2,"Attempts":4,"Since":%q,"Next":%q,"Error":"down"}`,
+		Monday.Format(time.RFC3339), due.Format(time.RFC3339))
+	Must(t, c.Store.PutItems(ctx, "ward", []store.Item{{Kind: "parked", Name: "task:registry " + id + " a", Value: []byte(value)}}))
+	Must(t, c.Store.SetCursor(ctx, "ward", "on:task:registry", 0, int64(len(c.DistrictLog("ward")))))
+
+	Must(t, c.Work(ctx, "registry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, nil }))
+	Must(t, c.Advance(ctx, due.Add(-time.Second)))
+	before := lastEvent(c, id)
+	Must(t, c.Advance(ctx, due.Add(time.Second)))
+	if after := lastEvent(c, id); before != "verify" || after != "found" || len(c.Parked()) > 0 {
+		t.Errorf("the last events are %s and %s, with the parked cases %+v", before, after, c.Parked())
 	}
 }
 

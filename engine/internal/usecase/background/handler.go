@@ -54,6 +54,9 @@ func On(ctx context.Context, eng *apicall.Engine, name string, h func(context.Co
 		Name:        name,
 		WantsEpochs: true,
 		Handle: func(ctx context.Context, delivery subscription.Delivery) error {
+			if ctx.Err() != nil { // the grace period is only for an event that is being handled already
+				return ctx.Err()
+			}
 			ctx, cancel := eng.WithGrace(ctx)
 			defer cancel()
 			return eng.CallHandler(ctx, name, delivery, func(ctx context.Context) error {

@@ -56,7 +56,7 @@ func (q *Queue) Lease(
 	// the tasks that it returns.
 	offered := q.offered(offerKey{name, cmp.Or(call.Within, call.Who.District), call.Who.Key()})
 	leases := []view.TaskLease{}
-	for isFresh := false; len(leases) < limit; {
+	for isFresh := false; len(leases) < limit && err == nil; {
 		due := offered.pop(limit - len(leases))
 		if len(due) == 0 && isFresh {
 			break
@@ -68,9 +68,9 @@ func (q *Queue) Lease(
 		} else {
 			leases, err = q.leaseAll(ctx, scope, due, duration, leases)
 		}
-		if err != nil && len(leases) == 0 { // otherwise the caller must learn of the leases that it holds
-			return nil, errmap.Wrap(err)
-		}
+	}
+	if err != nil && len(leases) == 0 { // otherwise the caller must learn of the leases that it holds
+		return nil, errmap.Wrap(err)
 	}
 	return leases, nil
 }
@@ -167,8 +167,7 @@ func (q *Queue) leaseOne(
 	if ctx.Err() != nil {
 		return view.TaskLease{}, ctx.Err()
 	}
-	detached := context.WithoutCancel(ctx)
-	s, err := q.take(detached, t, duration, true)
+	s, err := q.take(ctx, t, duration, true)
 	if errors.Is(err, errs.ErrCorrupt) { // a damaged case has its own alert, and must not stop the others
 		return view.TaskLease{}, nil
 	}
@@ -177,12 +176,13 @@ func (q *Queue) leaseOne(
 	}
 
 	doc, err := query.Case(ctx, scope, s.Case.String())
-	if err == nil && doc.Task == s.Name && doc.Seq >= s.Seq {
+	isWaiting := doc.Task == s.Name && doc.WaitsFor == view.WaitsForProgram // a payment may name the same task
+	if err == nil && isWaiting && doc.Seq >= s.Seq {
 		return view.TaskLease{Lease: s.describe(), Case: doc}, nil
 	}
 
 	// The caller does not get the lease, so it must not run out and cost an attempt.
-	_, _ = q.finish(detached, s.Task, nil) // if this fails, the outage excuses the lease
+	_, _ = q.finish(ctx, s.Task, nil) // if this fails, the outage excuses the lease
 	if errors.Is(err, errs.ErrNotFound) {
 		return view.TaskLease{}, nil
 	}

@@ -141,7 +141,8 @@ func concernsTask(entry *journal.Entry) bool {
 }
 
 // enqueue brings the named task of a case up to date after the journal entry d. If the case waits for the task, the
-// task becomes due at once, unless it is leased: a run that has failed may succeed now that the case has changed.
+// task becomes due at once, or as soon as its lease ends: a run that has failed may succeed now that the case has
+// changed.
 func (q *Queue) enqueue(ctx context.Context, name string, d subscription.Delivery) error {
 	s, err := q.update(ctx, name, store.Key{District: d.District, Case: d.Case}, func(s *step) error {
 		isRepeat := d.Seq <= s.Seq
@@ -149,8 +150,12 @@ func (q *Queue) enqueue(ctx context.Context, name string, d subscription.Deliver
 		if s.state == nil {
 			return nil
 		}
-		if s.Lease.ID == "" && !isRepeat {
+		switch {
+		case isRepeat:
+		case s.Lease.ID == "":
 			s.Next = s.now
+		default:
+			s.Lease.IsOutdated = true
 		}
 		// Forget an earlier rejection before the task is queued, because its next run may be rejected too.
 		return q.dropRejection(ctx, &s.Task)

@@ -26,7 +26,15 @@ const (
 	suspendedPause = time.Hour
 	// maxRetryAfter is the longest delay that a worker can ask for.
 	maxRetryAfter = time.Hour
+	// saveTimeout limits taking or ending a lease, so that a store that hangs cannot keep Run from returning.
+	saveTimeout = 20 * time.Second
 )
+
+// detach returns a context for taking or ending a lease, which the end of ctx does not interrupt. A lease that nobody
+// holds would run out, and cost an attempt.
+func detach(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(context.WithoutCancel(ctx), saveTimeout)
+}
 
 var errLeaseRanOut = i18n.NewError("the worker's lease ran out")
 
@@ -89,7 +97,9 @@ func (q *Queue) save(ctx context.Context, s *step) (bool, error) {
 
 	isSaved, err := q.swapper.Swap(ctx, s.District, store.Swap{Item: item, Seen: s.Stored})
 	if err != nil {
-		q.eng.Node.Health.RecordOutage(s.District)
+		if !errors.Is(ctx.Err(), context.Canceled) { // a caller that leaves is no outage
+			q.eng.Node.Health.RecordOutage(s.District)
+		}
 		return false, err
 	}
 	s.Stored = item.Value
@@ -100,6 +110,9 @@ func (q *Queue) save(ctx context.Context, s *step) (bool, error) {
 // another worker was faster, the case no longer waits, or the task has given up. With a duration of 0, take only does
 // that bookkeeping.
 func (q *Queue) take(ctx context.Context, t subscription.Task, duration time.Duration, isRemote bool) (*step, error) {
+	ctx, cancel := detach(ctx)
+	defer cancel()
+
 	// Run nothing for a district that has been relocated, or that awaits approval after a restore.
 	isPaused, err := q.eng.Node.Epochs.IsOutboundPaused(ctx, t.District)
 	if isPaused || err != nil {
@@ -111,7 +124,7 @@ func (q *Queue) take(ctx context.Context, t subscription.Task, duration time.Dur
 	}
 
 	if s.state != nil && s.Lease.ID != "" {
-		s.fail(errLeaseRanOut, !q.wasInterrupted(s))
+		s.fail(errLeaseRanOut, !q.hadOutage(s) && !q.hasRestarted(s))
 		s.Next = s.now // the lease has delayed the task already
 	}
 	isTaken := s.state != nil && !s.HasGivenUp && duration > 0
@@ -133,15 +146,16 @@ func (q *Queue) take(ctx context.Context, t subscription.Task, duration time.Dur
 	return s, nil
 }
 
-// wasInterrupted reports whether an outage of our own may be why the lease of s ran out. That is so if the store was
-// unreachable during the lease, or if the lease is older than this engine and its worker needed an engine to report to.
-func (q *Queue) wasInterrupted(s *step) bool {
-	if q.eng.Districts.IsVirtual { // the age of the lease says nothing about the system clock
-		return false
-	}
-	age := s.now.Sub(s.Lease.Renewed)
-	hasRestarted := q.eng.Config.Now().Sub(q.opened) < age
-	return q.eng.Node.Health.HadOutage(s.District, age) || (s.Lease.IsRemote && hasRestarted)
+// hadOutage reports whether the store has failed since the lease of s was last renewed. The worker may then have been
+// unable to deliver its result. On a virtual clock, the age of a lease says nothing about when that was.
+func (q *Queue) hadOutage(s *step) bool {
+	return !q.eng.Districts.IsVirtual && q.eng.Node.Health.HadOutage(s.District, s.now.Sub(s.Lease.Renewed))
+}
+
+// hasRestarted reports whether the lease of s is older than this engine, and its worker needed an engine to report to.
+func (q *Queue) hasRestarted(s *step) bool {
+	isOlder := s.now.Sub(s.Lease.Renewed) > q.eng.Config.Now().Sub(q.opened)
+	return !q.eng.Districts.IsVirtual && s.Lease.IsRemote && isOlder
 }
 
 // renew makes the lease last for duration from now.
@@ -192,11 +206,14 @@ var errInterrupted = errors.New("the run was interrupted")
 // finish ends the lease of held with the outcome of its run, which is nil if the worker had nothing more to do. It
 // returns errLeaseLost if the lease has ended already.
 func (q *Queue) finish(ctx context.Context, held subscription.Task, outcome error) (*step, error) {
+	ctx, cancel := detach(ctx)
+	defer cancel()
+
 	s, err := q.update(ctx, held.Name, held.Key(), func(s *step) error {
 		if !s.isHeldBy(held.Lease) {
 			return errLeaseLost
 		}
-		s.record(outcome)
+		s.record(outcome, q.hadOutage(s))
 		if !s.isOver || s.state == nil {
 			return nil
 		}
@@ -210,8 +227,10 @@ func (q *Queue) finish(ctx context.Context, held subscription.Task, outcome erro
 	return s, q.giveUp(ctx, s)
 }
 
-// record ends the lease, and decides from the outcome of its run what becomes of the task.
-func (s *step) record(outcome error) {
+// record ends the lease, and decides from the outcome of its run what becomes of the task. If hadOutage is true,
+// an ordinary error may be our own fault, and uses no attempt.
+func (s *step) record(outcome error, hadOutage bool) {
+	isOutdated := s.Lease.IsOutdated
 	s.Lease = subscription.Lease{}
 	postponed, isPostponed := errors.AsType[*subscription.PostponedError](outcome)
 	unreachable, isUnreachable := errors.AsType[*errs.UnreachableError](outcome)
@@ -235,9 +254,12 @@ func (s *step) record(outcome error) {
 	case isRejected:
 		s.fail(outcome, true)
 		s.HasGivenUp = s.state.FailureTransition() != nil
-		s.isOver = !s.HasGivenUp
+		s.isOver = !s.HasGivenUp && !isOutdated
 	default:
-		s.fail(outcome, !errors.Is(outcome, errs.ErrUnavailable))
+		s.fail(outcome, !hadOutage && !errors.Is(outcome, errs.ErrUnavailable))
+	}
+	if isOutdated && !isPostponed && !isUnreachable {
+		s.Next = s.now
 	}
 }
 

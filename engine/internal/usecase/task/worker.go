@@ -38,8 +38,11 @@ type Attempt struct {
 	Commit context.Context
 }
 
-// Handler performs a task, and commits its result. It returns nil if the case no longer waits for the task.
-type Handler func(context.Context, Attempt) error
+// Handler performs a task, and commits its result. It returns false and nil if the case no longer waits for the task.
+type Handler func(context.Context, Attempt) (isCommitted bool, err error)
+
+// errCommitted is the outcome of a run whose result is in the journal.
+var errCommitted = errors.New("the result was committed")
 
 // worker runs the handler of one task in this process.
 type worker struct {
@@ -143,8 +146,8 @@ func (q *Queue) RunOnce(ctx context.Context) (bool, error) {
 // scan reads the tasks of all districts, and refills the backlogs of workers. Of the other tasks, it ends the leases
 // that have run out, and makes the failure transitions that are due, because their workers may never come back.
 //
-// It returns how long reading took. Like the scheduler, which reports these problems, it
-// skips unreachable districts, and does nothing while the clock is untrusted.
+// It returns how long reading took. Like the scheduler, which reports these problems, it skips unreachable districts,
+// and does nothing while the clock is untrusted.
 func (q *Queue) scan(ctx context.Context, workers []*worker) (took time.Duration, err error) {
 	began := time.Now()
 	all, readErr := q.eng.Deliveries.Tasks(ctx, "")
@@ -219,8 +222,7 @@ func (q *Queue) serve(ctx context.Context, w *worker) {
 	}
 }
 
-// run leases t, calls the handler of w, and records the outcome. The
-// handler's failure is stored, and is not returned.
+// run leases t, calls the handler of w, and records the outcome. The handler's failure is stored, and is not returned.
 func (q *Queue) run(ctx context.Context, w *worker, t subscription.Task) error {
 	// A lease can run out while its handler is still running, as when a virtual clock jumps.
 	if _, isRunning := w.running.LoadOrStore(t.Key(), true); isRunning {
@@ -231,9 +233,7 @@ func (q *Queue) run(ctx context.Context, w *worker, t subscription.Task) error {
 		return nil
 	}
 
-	// Do not interrupt the bookkeeping at a stop, because a lease that nobody holds would cost an attempt.
-	detached := context.WithoutCancel(ctx)
-	s, err := q.take(detached, t, q.eng.Config.Lease, false)
+	s, err := q.take(ctx, t, q.eng.Config.Lease, false)
 	if s == nil {
 		return err
 	}
@@ -243,7 +243,10 @@ func (q *Queue) run(ctx context.Context, w *worker, t subscription.Task) error {
 	if ctx.Err() == nil {
 		outcome = q.call(ctx, w, s)
 	}
-	_, err = q.finish(detached, s.Task, outcome)
+	if errors.Is(outcome, errCommitted) { // free the handler's slot now, because the new entry deletes the task anyway
+		return nil
+	}
+	_, err = q.finish(ctx, s.Task, outcome)
 	if errors.Is(err, errLeaseLost) {
 		return nil
 	}
@@ -271,15 +274,23 @@ func (q *Queue) call(ctx context.Context, w *worker, s *step) error {
 	attempt.Abandon = func(err error) { outcomes <- err }
 	name := subscription.TaskPrefix + w.name
 	go func() {
-		// If the handler reports that an outside system is unreachable, Send pauses the task for all cases.
-		outcomes <- q.eng.CallHandler(ctx, name, attempt.Delivery, func(ctx context.Context) error {
-			return q.eng.Deliveries.Send(ctx, name, func() error { return w.handle(ctx, attempt) })
+		isCommitted := false
+		err := q.eng.CallHandler(ctx, name, attempt.Delivery, func(ctx context.Context) error {
+			// If the handler reports that an outside system is unreachable, Send pauses the task for all cases.
+			return q.eng.Deliveries.Send(ctx, name, func() (err error) {
+				isCommitted, err = w.handle(ctx, attempt)
+				return err
+			})
 		})
+		if isCommitted {
+			err = errCommitted
+		}
+		outcomes <- err
 	}()
 
 	outcome := <-outcomes
 	_, isRejected := errors.AsType[*errs.RejectedError](outcome)
-	if outcome != nil && ctx.Err() != nil && !isRejected {
+	if outcome != nil && ctx.Err() != nil && !isRejected && !errors.Is(outcome, errCommitted) {
 		outcome = errInterrupted
 	}
 	endCommit()
