@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
@@ -141,7 +142,7 @@ func (*lateness) atEnd(w *world) {
 // attested by the office.
 func hidesLaterDue(ledger *casefile.OriginalDueLedger, e *journal.Entry, before, after *casefile.Case) bool {
 	was, is := before.Timer("legal"), after.Timer("legal")
-	if was == nil || is == nil || was.Due.IsZero() || !is.Due.After(was.Due) {
+	if was == nil || is == nil || was.Due.IsZero() || !is.Due.After(was.Due) || replacesFirstDue(before, was, is) {
 		return false
 	}
 
@@ -151,6 +152,17 @@ func hidesLaterDue(ledger *casefile.OriginalDueLedger, e *journal.Entry, before,
 	return !slices.ContainsFunc(ledger.OriginalDues, func(p journal.OriginalDue) bool {
 		return slices.ContainsFunc(p.Postponements, isOfEntry)
 	})
+}
+
+// replacesFirstDue reports whether a timer of c has a new first due date in place of one that preceded the receipt.
+func replacesFirstDue(c *casefile.Case, was, is *sla.Timer) bool {
+	return was.Limit.IsDated() && was.FirstDue.Before(c.Arrived) && !is.FirstDue.Equal(was.FirstDue)
+}
+
+// expiredAtOnce reports whether t depends on a date that had passed when it was entered in c.
+func expiredAtOnce(c *casefile.Case, t *sla.Timer) bool {
+	expiry := c.Fold.OwnExpiry(t)
+	return t.Limit.IsDated() && expiry != nil && expiry.At.Sub(expiry.Due) > time.Second
 }
 
 // checkRecount checks what a corrected calendar did to the timers of an ended case.
@@ -184,10 +196,11 @@ func checkCorrection(w *world, c *view.CaseDetail, e *journal.Entry, before, aft
 			continue
 		}
 		isLater := !was.Due.IsZero() && (is.Due.IsZero() || is.Due.After(was.Due)) || is.Limit.N > was.Limit.N
+		movesFirstDue := is.FirstDue.After(was.FirstDue) || !isBackdated && !is.FirstDue.Equal(was.FirstDue)
 		switch {
-		case is.FirstDue.After(was.FirstDue) || !isBackdated && !is.FirstDue.Equal(was.FirstDue):
+		case movesFirstDue && !replacesFirstDue(before, was, is):
 			w.fail("entry %d of case %s moves the first due date of %s from %v to %v", e.Seq, label, name, was.FirstDue, is.FirstDue)
-		case was.Expired && (isLater || !is.Expired):
+		case was.Expired && (isLater || !is.Expired) && !expiredAtOnce(before, was):
 			w.fail("entry %d of case %s gives the expired limit %s more time", e.Seq, label, name)
 		case isLater && (e.Kind != journal.Corrected || !isConfirmed):
 			w.fail("entry %d of case %s moves the due date of %s later, unconfirmed", e.Seq, label, name)

@@ -110,6 +110,9 @@ func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, postponem
 	}
 
 	original := &l.OriginalDues[i]
+	if corrected := e.TimerChange(timer.Name, sla.Correct); corrected != nil && !corrected.FirstDue.IsZero() {
+		*original = journal.OriginalDue{Timer: timer.Name, Due: corrected.FirstDue}
+	}
 	// Correcting the time of receipt to an earlier time brings the original due date forward. Read timer.FirstDue, the
 	// due date without any pauses, because a paused timer may have no Due.
 	original.Due = calendar.Earliest(original.Due, timer.FirstDue)
@@ -251,7 +254,9 @@ func (p *PredecessorBuilder) originalDuesToInherit() []journal.OriginalDue {
 	if p.isRefused { // even if the applicant ended the case, that was only by collecting the office's refusal
 		attester = journal.AttestedByOffice
 	}
-	originals := inheritedOriginalDues(p.ledger.OriginalDues)
+	originals := slices.DeleteFunc(inheritedOriginalDues(p.ledger.OriginalDues), func(o journal.OriginalDue) bool {
+		return p.startsAfresh(o.Timer)
+	})
 	for i := range originals {
 		if originals[i].NextAttester != journal.AttestedByOffice {
 			originals[i].NextAttester = attester

@@ -125,13 +125,16 @@ func (f *FoldState) HasWarned(t *sla.Timer, index int) (forDue bool, last time.T
 
 // HasOwnExpiry reports whether the journal records the expiry of t's current time limit. The expiry of an earlier
 // limit, which a restart, an extension or a new date has since replaced, does not count.
-func (f *FoldState) HasOwnExpiry(t *sla.Timer) bool {
+func (f *FoldState) HasOwnExpiry(t *sla.Timer) bool { return f.OwnExpiry(t) != nil }
+
+// OwnExpiry returns the record that [FoldState.HasOwnExpiry] looks for, or nil.
+func (f *FoldState) OwnExpiry(t *sla.Timer) *PassedDeadline {
 	for i := range f.Deadlines {
 		passed := &f.Deadlines[i]
 		isExpiryOfRun := passed.isLimitExpiry() && passed.Timer == t.Name && passed.Run == t.Run
 		if isExpiryOfRun && t.PastLimitOf(passed.Run, passed.Seq) == nil {
-			return true
+			return passed
 		}
 	}
-	return false
+	return nil
 }

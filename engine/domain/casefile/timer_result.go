@@ -118,6 +118,30 @@ func (c *Case) MissedResultDues(t *sla.Timer, until time.Time) []sla.Miss {
 	return slices.DeleteFunc(t.Missed(until), func(miss sla.Miss) bool { return c.IsInternalDue(t.Name, miss.Due) })
 }
 
+// WasOverdueOnArrival reports whether t depends on a date that had already made it overdue when the application was
+// first received. A date that the office brought forward afterwards does not count.
+func (c *Case) WasOverdueOnArrival(t *sla.Timer) bool {
+	return t != nil && t.Limit.IsDated() && c.precedesReceipt(t.FirstDue)
+}
+
+// FirstAvoidableMiss returns the first due date that made the case late by until, or zero if there is none. It leaves
+// out the dates that had passed when the case arrived; see [Case.WasOverdueOnArrival].
+func (c *Case) FirstAvoidableMiss(until time.Time) (due time.Time) {
+	for i := range c.Timers {
+		timer := &c.Timers[i]
+		for _, miss := range c.MissedResultDues(timer, until) {
+			if !c.WasOverdueOnArrival(timer) || !c.precedesReceipt(miss.Due) {
+				due = calendar.Earliest(due, miss.Due)
+			}
+		}
+	}
+	return due
+}
+
+func (c *Case) precedesReceipt(due time.Time) bool {
+	return !due.IsZero() && due.Before(calendar.Earliest(c.CountsFrom(), c.Received()))
+}
+
 // HasMissedLimit reports whether the case has ever missed a date that was due to the applicant, even if the timer has
 // since stopped, restarted or been extended. In a child case, the applicant is the office that asked.
 func (c *Case) HasMissedLimit() bool {

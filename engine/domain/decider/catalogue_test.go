@@ -39,7 +39,7 @@ func TestRandomCasesOfShippedProceduresSatisfyDeciderInvariants(t *testing.T) {
 func onTheCatalogue(t *testing.T, property func(*rapid.T, *history)) {
 	usual, _ := strconv.Atoi(flag.Lookup(rapidChecks).Value.String())
 	setChecks(t, max(usual/5, 1))
-	for _, m := range append(catalogueMachines(t), machine(t, "objection")) { // the last has every dated limit
+	for _, m := range append(catalogueMachines(t), machine(t, "objection")) { // the last has dated limits and repeats
 		t.Run(m.Name, func(t *testing.T) {
 			org := timeline(t, everyRole(m))
 			cal := weekdays(t)

@@ -234,10 +234,7 @@ func (d *decider) correct(draft *journal.Entry) error {
 			return err
 		}
 	}
-	if err := d.emit(draft); err != nil {
-		return err
-	}
-	return d.retractRevived(draft.TimerChanges)
+	return d.emitCorrection(draft)
 }
 
 // checkWaitStays refuses a correction e that would shorten the time that the applicant was given to respond. This can
@@ -437,6 +434,9 @@ func (d *decider) addCorrectedLimit(entry *journal.Entry, timer *sla.Timer, base
 		change.Due = dates.Due
 	}
 	change.DueAhead = d.mayRunAgain(timer) && calendar.IsLater(change.Due, entry.At)
+	if err := d.correctFirstDue(&change, timer); err != nil {
+		return err
+	}
 
 	entry.TimerChanges = append(entry.TimerChanges, change)
 	return nil

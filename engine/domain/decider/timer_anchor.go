@@ -85,6 +85,9 @@ func (d *decider) moveStartDate(e *journal.Entry, t *sla.Timer) error {
 		return nil
 	}
 	if err := d.checkStartDate(moved.Limit); err != nil {
+		if e.Kind == journal.ChildEnded { // the news cannot be refused, so the timer keeps its date
+			return nil
+		}
 		return err
 	}
 
@@ -108,28 +111,49 @@ func (d *env) stepStartFor(limit sla.Limit) time.Time {
 	return arrival.StartOf(limit.Limit, d.cal)
 }
 
-// mayRunAgain reports whether t has expired, but a correction of its date may still postpone it. That is so for a
-// period, because its expiry made nobody late and a mistyped year could otherwise never be put right.
+// mayRunAgain reports whether t has expired, but a correction of its date may still postpone it, because a mistyped
+// year could otherwise never be put right. That is so for a period, whose expiry made nobody late. It is also so for a
+// deadline that expired at once, because its date had passed when it was entered.
 func (d *env) mayRunAgain(t *sla.Timer) bool {
-	return t.Expired && t.Limit.IsDated() && d.m.IsPeriod(t.Name) && d.rules().KeepsPassedDates()
+	if !t.Expired || !t.Limit.IsDated() || !d.rules().KeepsPassedDates() {
+		return false
+	}
+	expiry := d.c.Fold.OwnExpiry(t)
+	expiredAtOnce := expiry != nil && expiry.At.After(expiry.Due.Add(calendar.Tick))
+	// An inherited timer records at once even an expiry that the voided case deserved.
+	return d.m.IsPeriod(t.Name) || (expiredAtOnce && d.c.Predecessor.InheritedTimer(t.Name) == nil)
 }
 
-// retractRevived retracts the expiry of each period that one of changes, the timer changes of a correction, has made run
-// again.
-func (d *decider) retractRevived(changes []sla.Change) error {
-	for _, change := range changes {
-		if !change.DueAhead || change.Kind != sla.Correct || !d.m.IsPeriod(change.Timer) {
+// correctFirstDue makes change, a correction of t, replace the original due date of a timer that was overdue on arrival.
+// That date was no promise that the office could keep.
+func (d *decider) correctFirstDue(change *sla.Change, t *sla.Timer) (err error) {
+	if !d.mayRunAgain(t) || !d.c.WasOverdueOnArrival(t) {
+		return nil
+	}
+	change.FirstLimit = d.baseLimit(t)
+	change.FirstDue, err = d.counter().LimitDue(change.FirstLimit, t.FirstStarted, nil)
+	return err
+}
+
+// emitCorrection emits the correction e. If e moves a timer that mayRunAgain, it also retracts the expiry and the
+// reminders of the wrong date. A timer whose right date has passed too then expires again.
+func (d *decider) emitCorrection(e *journal.Entry) error {
+	var wrong []casefile.PassedDeadline
+	for _, passed := range d.c.Fold.Deadlines {
+		timer := d.c.Timer(passed.Timer)
+		if timer.IsInRun(passed.Run) && passed.Due.Equal(timer.Due) && d.mayRunAgain(timer) {
+			wrong = append(wrong, passed)
+		}
+	}
+	if err := d.emit(e); err != nil {
+		return err
+	}
+
+	for _, passed := range wrong {
+		if passed.Due.Equal(d.c.Timer(passed.Timer).Due) {
 			continue
 		}
-		timer := d.c.Timer(change.Timer)
-		i := slices.IndexFunc(d.c.Fold.Deadlines, func(p casefile.PassedDeadline) bool {
-			isOfRun := p.Kind == journal.Expired && p.Timer == timer.Name && p.Run == timer.Run
-			return isOfRun && timer.PastLimitOf(p.Run, p.Seq) == nil
-		})
-		if i < 0 {
-			continue
-		}
-		if err := d.retractDeadline(&d.c.Fold.Deadlines[i]); err != nil {
+		if err := d.retractDeadline(&passed); err != nil {
 			return err
 		}
 	}
@@ -165,21 +189,22 @@ func (d *decider) followExpiry(e *journal.Entry, name string) error {
 	// A deadline that was missed stays missed, unless the calendar or the time of receipt was wrong. The caller then
 	// retracts the expiry.
 	isRecount := e.Kind == journal.Recomputed || e.Kind == journal.ReceivedEarlier
-	runsAgain := d.mayRunAgain(timer) && due.After(e.At) && e.Migration == nil && !isRecount
-	if due.Equal(timer.Due) || (timer.Expired && !isRecount && !runsAgain) {
+	isCorrected := e.Kind == journal.Corrected
+	mayMove := d.mayRunAgain(timer) && (isCorrected || due.After(e.At)) && e.Migration == nil && !isRecount
+	if due.Equal(timer.Due) || (timer.Expired && !isRecount && !mayMove) {
 		return nil
 	}
 
 	change := lastDueChange(e, name)
 	if change == nil {
 		added := sla.Change{Timer: name, Kind: sla.Move, OldDue: timer.Due}
-		if isRecount || e.Kind == journal.Corrected { // the old date was never right, so do not keep it on record
+		if isRecount || isCorrected { // the old date was never right, so do not keep it on record
 			added.Kind, added.Limit, added.LimitIndex = sla.Correct, timer.Limit, timer.LimitIndex
 		}
 		e.TimerChanges = append(e.TimerChanges, added)
 		change = &e.TimerChanges[len(e.TimerChanges)-1]
 	}
-	change.Due, change.DueAhead = due, runsAgain
+	change.Due, change.DueAhead = due, mayMove && calendar.IsLater(due, e.At)
 	if change.Kind == sla.Start && (change.Run == 1 || name == sla.StepTimer) {
 		change.FirstDue = due
 	}

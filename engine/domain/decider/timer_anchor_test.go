@@ -104,7 +104,7 @@ func TestWorkingDaysCannotBeCountedFromBeforeTheCalendar(t *testing.T) {
 	w.refused(t, "2026-03-02 09:00", "duc open announced=2016-02-16 hearing=2026-03-26", casefile.CodeNeeds)
 }
 
-func TestCorrectingMistypedYearRevivesPeriodButNotDeadline(t *testing.T) {
+func TestCorrectingMistypedYearRevivesPeriodAndDeadline(t *testing.T) {
 	w := newWorld(t, "objection")
 	w.doAll(t, "02 09:00 duc open announced=2025-02-16 hearing=2026-03-26")
 	w.refused(t, "2026-03-02 10:00", "duc accept", casefile.CodeGuard)
@@ -113,7 +113,37 @@ func TestCorrectingMistypedYearRevivesPeriodButNotDeadline(t *testing.T) {
 	w.doAll(t, "02 12:00 duc accept")
 	w.due(t, "fresh", "2026-03-10 00:00")
 	w.refused(t, "2026-03-10 09:00", "duc accept", casefile.CodeGuard)
-	w.due(t, "legal", "2025-05-13 00:00")
+	w.due(t, "legal", "2026-05-12 00:00")
+	w.due(t, "fire", "2026-05-07 00:00")
+	if legal := w.c.Timer("legal"); w.c.HasMissedLimit() || w.c.Timer("fire").Expired || !legal.FirstDue.Equal(legal.Due) {
+		t.Errorf("the mistyped year has left a trace: %+v", w.c.Timers)
+	}
+
+	w.correct(t, "2026-03-10 10:00", "2026-05-11")
+	if first := w.c.Timer("legal").FirstDue; !first.Equal(at("2026-05-13 00:00")) {
+		t.Errorf("after a closure, the original due date is %v, want the end of 12 May", first)
+	}
+}
+
+func TestDeadlineThatRanOutInTheOfficeIsNotRevivedByWayOfMistypedYear(t *testing.T) {
+	w := openObjection(t, "12 weeks", "3 weeks") // due on 9 March
+	w.correctValue(t, "12 09:00", "announced=2025-02-16")
+	w.correctValue(t, "12 10:00", "announced=2026-03-01")
+	if !w.c.HasMissedLimit() || w.c.FirstAvoidableMiss(w.c.At).IsZero() {
+		t.Error("two corrections have hidden that the case is late")
+	}
+}
+
+func TestCorrectedDateThatHasPassedTooExpiresOnItsOwnDay(t *testing.T) {
+	w := newWorld(t, "objection")
+	w.doAll(t, "02 09:00 duc open announced=2024-12-10 hearing=2026-03-26")
+	w.correctValue(t, "10 09:00", "announced=2025-12-10")
+
+	expiry := w.c.Fold.OwnExpiry(w.c.Timer("legal"))
+	if want := at("2026-03-05 00:00"); expiry == nil || !expiry.Due.Equal(want) || !w.c.FirstAvoidableMiss(w.c.At).Equal(want) {
+		t.Errorf("the recorded expiry is %+v, want the office to have missed 4 March", expiry)
+	}
+	w.due(t, "fire", "2026-02-28 00:00")
 }
 
 func TestCorrectingAnchorMovesRunningLimits(t *testing.T) {
@@ -122,6 +152,17 @@ func TestCorrectingAnchorMovesRunningLimits(t *testing.T) {
 	w.due(t, "legal", "2026-05-14 00:00")
 	w.due(t, "fire", "2026-05-09 00:00")
 	w.due(t, "papers", "2026-03-18 00:00")
+}
+
+// The wait begins on 3 March, so its reminders come at the end of Monday the 9th, and of the 13th and the 18th.
+func TestCorrectionDuringWaitLeavesItsRepeats(t *testing.T) {
+	w := openObjection(t)
+	w.doAll(t, "03 09:00 duc ask")
+	w.correctValue(t, "11 09:00", "announced=2026-02-18")
+	w.sweep(t, "2026-03-19 09:00")
+	if got, last := casefile.CountOf(w.c.EventCounts, "chase"), w.c.Fold.LastTried("chase"); got != 3 || last.Before(at("2026-03-19 00:00")) {
+		t.Errorf("%d reminders, the last at %v; want 3, the last at the end of 18 March", got, last)
+	}
 }
 
 func TestLimitUntilDayOfYearEndsOnFirstSuchDayAfterItsStart(t *testing.T) {

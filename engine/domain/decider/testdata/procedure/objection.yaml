@@ -1,4 +1,4 @@
-# Every kind of limit that depends on a date or leaves days out.
+# Every kind of limit that depends on a date or leaves days out, and every kind of repeat.
 language: 1
 procedure: objection
 version: 1
@@ -9,7 +9,7 @@ data:
   announced: {type: date, title: Day of the decision}
   hearing: {type: date, title: Hearing}
 timers:
-  legal: {title: Limit, basis: [Act], within: 12 weeks from announced, paused_in: [repair]}
+  legal: {title: Limit, basis: [Act], within: 12 weeks from announced, paused_in: [repair], warn_at: every 10 working days after}
   fire: {title: Fire result, basis: [Act], within: 5 days before expiry of legal}
   fresh: {title: Time to object, basis: [Act], within: 20 days from announced, deadline: false}
   papers: {title: Papers, basis: [Act], within: 10 days before hearing, deadline: false}
@@ -30,7 +30,14 @@ states:
       redate: {title: Change the dates, needs: ["announced?", "hearing?"]}
       extend: {title: Extend, at_most: 1, extends: {legal: 7 days}}
       hold: {title: Hold, suspends: 7 days}
-  repair: {owner: desk, duty: Wait, waits_for: applicant, within: 4 weeks, transitions: {back: {title: Back, to: decide}}}
+  repair:
+    owner: desk
+    duty: Wait
+    waits_for: applicant
+    within: 4 weeks
+    transitions:
+      back: {title: Back, to: decide}
+      chase: {title: Reminder, after: every 5 days, issues: notice}
   posting:
     owner: desk
     duty: Post
