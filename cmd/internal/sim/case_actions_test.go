@@ -71,6 +71,9 @@ func drawOpening(w *world, d dice, s step) (step, bool) {
 	if name == "certificate" {
 		s = s.with("place", pick(d, places...))
 	}
+	if name == "survey" { // from plot 3 on, the deadline counts from the notice, and may have passed
+		s = s.with("plot", pick(d, 1, 3, 3)).with("notified", d.IntN(21)-15)
+	}
 	if name == "permit" && by != applicant && d.oneIn(4) { // the desk receives for the other ward
 		other := map[string]string{wardA: wardB, wardB: wardA}[identityOf(by).District]
 		return w.maybeHeld(d, 10, s.with("in", other).with("via", d.maybe(3, "page"))), ok

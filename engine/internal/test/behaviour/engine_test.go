@@ -45,7 +45,7 @@ func TestSignedCaseEndsAsLapsedWhenTimeToCollectResultRunsOut(t *testing.T) {
 	if v.Outcome != "lapsed" || v.Assignee != nil || offersMore {
 		t.Fatalf("after its wait: %+v", v)
 	}
-	if got := EntryKinds(c.Entries("ward", id)); got != "opened moved moved expired moved" {
+	if got := EntryKinds(c.Entries("ward", id)); got != "opened moved moved warned expired moved" { // the applicant is reminded
 		t.Fatalf("journal: %s", got)
 	}
 	c.CheckAudit()
