@@ -397,12 +397,21 @@ func (s *mapSubject) stepNote(step procedure.Step) string {
 
 // usualBudget formats a step's usual time limit, such as "5 working days", or returns "" if the step has no limit. A
 // step can list several limits with conditions. The usual limit is then the last one, which applies if no other does.
+//
+// None of several limits that depend on dates is usual, so they are all given. A step that has no limit of its own, but
+// ends when a timer expires, shows that timer's limit.
 func (s *mapSubject) usualBudget(step procedure.Step) string {
 	limits := step.Within.Limits
-	if len(limits) == 0 {
-		return ""
+	for _, transition := range step.Transitions {
+		if len(limits) == 0 && transition.Automatic() && transition.After.Kind == procedure.TriggerExpiryOf {
+			limits = s.proc.Machine.Timer(transition.After.Timer).Within.Limits
+		}
 	}
-	return procedure.Budget{Limits: limits[len(limits)-1:]}.Text().In(s.Lang)
+
+	if last := len(limits) - 1; last > 0 && !limits[last].Limit.IsDated() {
+		limits = limits[last:]
+	}
+	return procedure.Budget{Limits: limits}.Text().In(s.Lang)
 }
 
 // ending returns the flowchart's label for a final state. If the map has statistics, the label includes the number of

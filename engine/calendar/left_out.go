@@ -39,8 +39,12 @@ func (o LeftOut) Items() []string {
 // HasHolidays reports whether o includes [Holidays].
 func (o LeftOut) HasHolidays() bool { return strings.Contains(string(o), Holidays) }
 
-// Text formats o for display.
-func (o LeftOut) Text() i18n.Text {
+// Qualify returns limit, the text of a time limit, followed by the days that o leaves out, if there are any.
+func (o LeftOut) Qualify(limit i18n.Text) i18n.Text {
+	if o == "" {
+		return limit
+	}
+
 	var texts []i18n.Text
 	for _, item := range o.Items() {
 		switch days, isRange := parseDayRange(item); {
@@ -52,7 +56,7 @@ func (o LeftOut) Text() i18n.Text {
 			texts = append(texts, i18n.T("left_out::%s to %s", days.From.Text(), days.To.Text()))
 		}
 	}
-	return i18n.Join(texts, ", ")
+	return i18n.T("%s (not counting %s)", limit, i18n.Join(texts, ", "))
 }
 
 // parseDayRange parses "24 December to 1 January", or a single day such as "25 December".

@@ -253,10 +253,7 @@ func (l Limit) Text() i18n.Text {
 	if l.CutOff != 0 {
 		text = i18n.T("%s, cut-off %s", text, l.cutOffText())
 	}
-	if l.NotCounting != "" {
-		text = i18n.T("%s (not counting %s)", text, l.NotCounting.Text())
-	}
-	return text
+	return l.NotCounting.Qualify(text)
 }
 
 // lengthText formats the limit for display without its cut-off, as in "3 working days".

@@ -598,10 +598,11 @@ func (c *compiler) checkTimers() {
 		} else {
 			c.checkBudget(path+".within", timer.Within, c.checkLimit)
 		}
-		if timer.Ending != (calendar.Ending{}) && !slices.ContainsFunc(timer.Within.Limits, c.endsWithDate) {
+		switch {
+		case timer.Within.isUnreadable(): // that is reported, and says nothing about the ending
+		case timer.Ending != calendar.Ending{} && !slices.ContainsFunc(timer.Within.Limits, c.endsWithDate):
 			c.addError("C73", path+".within")
-		}
-		if timer.Ending.RollsForward && !slices.ContainsFunc(timer.Within.Limits, countsForward) {
+		case timer.Ending.RollsForward && !slices.ContainsFunc(timer.Within.Limits, countsForward):
 			c.addError("C73 before", path+".roll_forward")
 		}
 

@@ -175,7 +175,9 @@ func (l Limit) TextWith(anchor i18n.Text) i18n.Text {
 	case l.Lead.N != 0:
 		return i18n.T("time_limit::%s before %s", l.LeadLimit().Text(), anchor)
 	case l.Since != "":
-		return i18n.T("time_limit::%s from %s", l.Limit.Text(), anchor)
+		amount := l.Limit
+		amount.NotCounting = ""
+		return l.NotCounting.Qualify(i18n.T("time_limit::%s from %s", amount.Text(), anchor))
 	}
 	return i18n.T("until %s", anchor)
 }

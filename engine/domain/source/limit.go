@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/procedure"
@@ -122,7 +123,7 @@ func (r *reader) limit(n *node, path, want string) (sla.Limit, bool) {
 }
 
 //i18n:keep vocabulary
-var anchoredLimit = regexp.MustCompile(`^(.+?) (from|từ|before|trước) ((?:expiry of )?\S+)$`)
+var anchoredLimit = regexp.MustCompile(`^(.+?) (from|kể từ|từ|before|trước) ((?:expiry of )?\S+)$`)
 
 // parseDatedLimit parses a limit that depends on a date: "until FIELD", "until next 31 March", "12 weeks from FIELD", "10
 // days before FIELD" or "5 days before expiry of TIMER". It returns false for any other text.
@@ -140,7 +141,7 @@ func parseDatedLimit(s string) (sla.Limit, bool) {
 		return sla.Limit{}, false
 	}
 	amount, isAmount := parseLimit(match[1])
-	if match[2] == "from" || match[2] == "từ" {
+	if match[2] != "before" && match[2] != "trước" {
 		return sla.Limit{Limit: amount, Since: match[3]}, isAmount && !strings.HasPrefix(match[3], sla.UntilExpiryOf)
 	}
 	return sla.Limit{Until: match[3], Lead: sla.Lead{N: amount.N, Unit: amount.Unit}}, isAmount && amount.CutOff == 0
@@ -152,12 +153,32 @@ var wantLeftOut = i18n.T("“holidays”, or days that every year has, such as �
 func (r *reader) leftOut(n *node, path string) (days calendar.LeftOut) {
 	r.oneOrList(n, path, func(item *node, at string) {
 		var ok bool
-		days, ok = days.With(item.text)
+		days, ok = days.With(leftOutInEnglish(item.text))
 		if !ok {
 			r.expected(item, at, wantLeftOut)
 		}
 	})
 	return days
+}
+
+//i18n:keep vocabulary
+var vietnameseDay = regexp.MustCompile(`(?:ngày ([0-9]{1,2})/|(?:ngày )?([0-9]{1,2}) tháng )(0?[1-9]|1[0-2])\b`)
+
+// leftOutInEnglish translates an item of "not_counting" that is in Vietnamese, such as "từ ngày 24/12 đến ngày 1/1". A
+// bare "1/8" is not translated, because it may mean 8 January.
+//
+//i18n:keep vocabulary
+func leftOutInEnglish(item string) string {
+	if item == "ngày lễ" || item == "ngày nghỉ lễ" {
+		return calendar.Holidays
+	}
+
+	item = strings.Replace(strings.TrimPrefix(item, "từ "), " đến ", " to ", 1)
+	return vietnameseDay.ReplaceAllStringFunc(item, func(text string) string {
+		match := vietnameseDay.FindStringSubmatch(text)
+		month, _ := strconv.Atoi(match[3])
+		return strings.TrimPrefix(match[1]+match[2], "0") + " " + time.Month(month).String()
+	})
 }
 
 // parseLimit is like [calendar.ParseLimit], but returns false instead of an error.
@@ -305,14 +326,15 @@ func isProse(n *node) bool {
 // sentence matches text that starts with a capital letter and has at least two words.
 var sentence = regexp.MustCompile(`^\p{Lu}\S* .*\S`)
 
-// Patterns for common mistakes in time limits: an ambiguous separator ("1.000 days"), a fraction of a month or year
-// ("1.5 months"), and a time of day without a colon ("15h30").
+// Patterns for common mistakes in time limits: another word for "from", an ambiguous separator ("1.000 days"), a
+// fraction of a month or year ("1.5 months"), and a time of day without a colon ("15h30").
 //
 //i18n:keep vocabulary
 var (
-	grouped   = regexp.MustCompile(`^[0-9]+[.,][0-9]{3} `)
-	fraction  = regexp.MustCompile(`^[0-9]+[.,/][0-9]+ (months?|years?|tháng|năm)$`)
-	timeOfDay = regexp.MustCompile(`([0-9]{1,2})[hHg]([0-9]{2})?$`)
+	afterField = regexp.MustCompile(`^([0-9].*) (?:after|since|sau) ([a-z][a-z0-9_]*)$`)
+	grouped    = regexp.MustCompile(`^[0-9]+[.,][0-9]{3} `)
+	fraction   = regexp.MustCompile(`^[0-9]+[.,/][0-9]+ (months?|years?|tháng|năm)$`)
+	timeOfDay  = regexp.MustCompile(`([0-9]{1,2})[hHg]([0-9]{2})?$`)
 )
 
 // limitHint returns advice on how to fix an invalid time limit, or the zero Text if the mistake is not a common one.
@@ -327,6 +349,8 @@ func limitHint(n *node) i18n.Text {
 		return hintNoBreak
 	case strings.HasPrefix(s, "until next "):
 		return i18n.T("give a day that every year has, as in “until next 31 March”")
+	case afterField.MatchString(s):
+		return i18n.T("to count from the date in a field, write “%s”", afterField.ReplaceAllString(n.text, "$1 from $2"))
 	case grouped.MatchString(s):
 		return i18n.T("a number with three digits after the point is ambiguous, because the point could separate thousands; leave the point out, or give the limit in hours")
 	case fraction.MatchString(s):
