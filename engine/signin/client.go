@@ -280,8 +280,10 @@ func (c *Client) Invite(ctx context.Context, district, officer, server string) (
 		District: district,
 		Officer:  officer,
 		Until:    invitation.Expires,
-		Address:  strings.TrimSuffix(server, "/") + "/password?invitation=" + url.QueryEscape(secret),
+		Address:  strings.TrimSuffix(server, "/") + invitationPath(secret),
 
 		NeedsFactor: needsFactor,
 	}, nil
 }
+
+func invitationPath(secret string) string { return "/password?invitation=" + url.QueryEscape(secret) }

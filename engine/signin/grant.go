@@ -34,6 +34,9 @@ type grant struct {
 	// needed no second factor. The session or token is rejected for as long as its officer holds a post that requires
 	// two-factor authentication.
 	PasswordOnly bool `json:"password_only,omitempty"`
+	// IsSetup is true for the invitation of an installation's first administrator. The server may have written it to a
+	// log, so it works only until anybody has a password.
+	IsSetup bool `json:"setup,omitempty"`
 	// Epoch identifies the generation of the database in which the credential was issued. Each restore begins a new
 	// epoch, which invalidates sessions and invitations, but not API tokens.
 	Epoch string `json:"epoch,omitempty"`

@@ -408,6 +408,16 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 		}
 	}
 
+	if stored.IsSetup {
+		isOver, err := a.hasAnyPassword(ctx, stored.district)
+		if err != nil {
+			return Invitation{}, err
+		}
+		if isOver {
+			return Invitation{}, errUnauthenticated()
+		}
+	}
+
 	who := view.Identity{District: stored.district, Officer: stored.Officer}
 	needsFactor, err := a.mustEnrol(ctx, who)
 	if err != nil {

@@ -157,7 +157,7 @@ func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err
 		return "", err
 	}
 
-	invited := grant{district: who.District, Officer: who.Officer, By: who}
+	invited := grant{district: who.District, Officer: who.Officer, By: who, IsSetup: true}
 	invitation, _, err = a.issueWith(ctx, kv.Invitation, invited, setupLifetime, setupRandom(setup.Link, setup.Attempt))
 	if err != nil {
 		return "", err
@@ -189,29 +189,38 @@ func (a *Access) SetupInvitation(ctx context.Context, link, attempt string) stri
 
 // RenewSetupInvitation returns a new link with which the first administrator sets a password, if [Access.SetUp] has
 // created a district but nobody has set a password since. The server calls it at start-up. The link is a path, to be
-// appended to the server's URL, and it cancels the earlier one. In any other store the result is "".
+// appended to the server's URL, and it cancels the earlier one. It stops working once anybody has a password. In any
+// other store the result is "".
 func (a *Access) RenewSetupInvitation(ctx context.Context) (path string, err error) {
 	districts, err := a.host.Districts.Lineages(ctx)
 	if err != nil || len(districts) != 1 {
 		return "", err
 	}
-	passwords, err := kv.Credentials.Items(ctx, a.items, districts[0])
-	if err != nil || len(passwords) > 0 {
+	isOver, err := a.hasAnyPassword(ctx, districts[0])
+	if err != nil || isOver {
 		return "", err
 	}
 
-	// Only the set-up lets somebody who cannot sign in invite themselves. The invitation stays stored after it expires.
-	invitations, err := a.listGrants(ctx, kv.Invitation, districts[0])
-	i := slices.IndexFunc(invitations, func(g grant) bool { return g.By == g.identity() })
+	invitations, err := a.listGrants(ctx, kv.Invitation, districts[0]) // includes those that have expired
+	i := slices.IndexFunc(invitations, func(g grant) bool { return g.IsSetup })
 	if err != nil || i < 0 {
 		return "", err
 	}
-	who := invitations[i].identity()
-	invitation, err := a.As(who, i18n.EN).Invite(ctx, who.District, who.Officer, "")
+	secret, renewed, err := a.issue(ctx, kv.Invitation, invitations[i], setupLifetime)
 	if err != nil {
 		return "", err
 	}
-	return invitation.Address + "&next=/admin", nil
+	isEarlier := func(g *grant) bool { return g.IsSetup && g.name != renewed.name }
+	if err := a.deleteGrants(ctx, kv.Invitation, districts[0], isEarlier); err != nil {
+		return "", err
+	}
+	return invitationPath(secret) + "&next=/admin", nil
+}
+
+// hasAnyPassword reports whether any officer of district has ever set a password.
+func (a *Access) hasAnyPassword(ctx context.Context, district string) (bool, error) {
+	passwords, err := kv.Credentials.Items(ctx, a.items, district)
+	return len(passwords) > 0, err
 }
 
 // setupRandom returns the secret bytes for the invitation with which an installation's first administrator sets a

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
@@ -192,13 +193,16 @@ func TestEachStartRenewsTheFirstInvitationUntilSomebodyHasAPassword(t *testing.T
 	if must(t, err); start() != "" {
 		t.Error("there is a new link although somebody has a password")
 	}
+	if _, err := o.Invitation(t.Context(), latest, ""); !errors.Is(err, errs.ErrUnauthenticated) {
+		t.Errorf("the printed link, once somebody has a password: %v, want ErrUnauthenticated", err)
+	}
 }
 
 // A district that was loaded from a file may use only tokens or single sign-on.
 func TestStartInvitesNobodyWithoutASetup(t *testing.T) {
 	o := officeOver(t, engine.Config{Store: memory.New(memory.Config{})})
 	o.load(string(setupOf("", "xa-a").File.Text))
-	o.invite(o.operator(), "xa-a", "an")
+	o.invite(o.As(view.Identity{District: "xa-a", Officer: "an"}, i18n.EN), "xa-a", "an")
 	if path, err := o.RenewSetupInvitation(t.Context()); path != "" || err != nil {
 		t.Errorf("RenewSetupInvitation = %q, %v; want nothing", path, err)
 	}
