@@ -44,7 +44,8 @@ func MisdirectedRequests(
 }
 
 // firstUnit returns the role of the first step of a child case, and the unit that would get the case instead of the
-// unit asked. unit is "" if asked gets the case or is in another district, or if child is nil.
+// unit asked. unit is "" if asked gets the case or is in another district, or if child is nil. If the child has
+// several first steps, it is enough that asked gets one of them, because the parent's values may choose that step.
 func firstUnit(org *organisation.View, child *procedure.Machine, asked string) (role, unit string) {
 	if child == nil || strings.Contains(asked, ":") {
 		return "", ""
@@ -60,11 +61,14 @@ func firstUnit(org *organisation.View, child *procedure.Machine, asked string) (
 		if child.IsSteps() {
 			units = casefile.UnitsForStep(org, child.Name, asked, first.Owner)
 		}
-		if len(units) > 0 && !slices.Contains(units, asked) {
-			return first.Owner, units[0]
+		if slices.Contains(units, asked) {
+			return "", ""
+		}
+		if len(units) > 0 && unit == "" {
+			role, unit = first.Owner, units[0]
 		}
 	}
-	return "", ""
+	return role, unit
 }
 
 // checkRequests adds the warnings of [MisdirectedRequests] for each procedure in the district file.
