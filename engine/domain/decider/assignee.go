@@ -89,14 +89,21 @@ func (d *decider) nextAssignee(next transitionPlan, named string) (journal.Assig
 }
 
 // nextUnits returns the units to which a transition may give the case in role. Work that goes from a division's officer
-// to its head stays in the officer's unit, so that nobody can bypass their own head. That does not apply if nobody in
-// the unit has the head's role.
+// to its head stays in the officer's unit, so that nobody can bypass their own head. That does not apply if the unit has
+// no head but the actor, or none who may read the case, as when a denunciation accuses the head.
 func (d *env) nextUnits(role string) []string {
 	bound, own := d.c.UnitsFor(d.m, d.view, role), d.c.Assignee.Unit
 	rank, division := procedure.SplitRole(d.c.Assignee.Role)
 	isSubmitted := rank == procedure.RankOfficer && role == procedure.RankHead+"@"+division
-	hasOwnHead := isSubmitted && slices.Contains(bound, own) && len(d.view.OfficersInRole(own, role)) > 0
-	if hasOwnHead && d.rules().SubmitsToOwnHead() {
+	if !isSubmitted || !slices.Contains(bound, own) || !d.rules().SubmitsToOwnHead() {
+		return bound
+	}
+
+	canReview := func(head string) bool {
+		isActor := d.cmd != nil && head == d.cmd.Actor
+		return !isActor && d.readsOnArrival(head, journal.Assignee{Unit: own, Role: role})
+	}
+	if slices.ContainsFunc(d.view.OfficersInRole(own, role), canReview) {
 		return []string{own}
 	}
 	return bound

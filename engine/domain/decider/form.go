@@ -514,6 +514,7 @@ func (d *decider) addUnitFields(option *Option, now time.Time, way route) (err e
 // Some child cases delegate steps of their parent to another office. A confidential case does not delegate its steps,
 // so it gets no field for such a child.
 func (d *decider) addChildUnitFields(option *Option, to *procedure.State) (choice unitChoice) {
+	asked := map[string]int{} // counts the fields for each role, so that their titles differ
 	for i := range to.Opens {
 		child := &to.Opens[i]
 		units := d.unitsToAsk(child)
@@ -527,7 +528,11 @@ func (d *decider) addChildUnitFields(option *Option, to *procedure.State) (choic
 		}
 
 		choice.children = d.cmd.Units
-		title := i18n.T("Unit for “%s”", child.Name)
+		title := d.m.OfficeTitle(child.At)
+		asked[child.At]++
+		if n := asked[child.At]; n > 1 {
+			title = i18n.T("%s, no. %d", title, n)
+		}
 		field := d.unitField(child.Name, title, childUnitField, units, choice.unitOf(child.Name))
 		option.Fields = append(option.Fields, field)
 	}

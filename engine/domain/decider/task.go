@@ -1,6 +1,7 @@
 package decider
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -9,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// This file keeps a unit from ending an internal task that it was given.
+// This file keeps a unit from ending an internal task that it was given, or moving its date.
 
 // isAssignersTask reports whether the case is an internal task, which its assignee may neither transfer nor void.
 func (d *env) isAssignersTask() bool { return d.m.IsInternal() && d.rules().KeepsTasksWithAssigner() }
@@ -30,7 +31,19 @@ func (d *env) isAssigner(person string) bool {
 	return (hasOpened || d.c.CameByTransfer()) && d.received(person)
 }
 
+// checkTaskDate refuses e, the request for a correction, if it changes the date that a task was assigned with, and
+// comes from outside the assigning unit. The unit that does the task must ask for another date instead.
+func (d *env) checkTaskDate(e *journal.Entry) error {
+	isAssignedDate := func(v journal.FieldValue) bool { return d.m.IsDueDate(v.Name) && d.m.Open.AcceptsInput(v.Name) }
+	isTask := d.isAssignersTask() && d.c.Parent.Case == ""
+	if isTask && slices.ContainsFunc(e.Data, isAssignedDate) && !d.received(cmp.Or(e.For, e.Actor)) {
+		return d.refuse(casefile.CodeNotYours, textAssignerDates)
+	}
+	return nil
+}
+
 var (
+	textAssignerDates     = i18n.T("only the unit that assigned this task may correct its due date; ask that unit for another date")
 	textAssignerTransfers = i18n.T("only the person who assigned this task may transfer it to another district; if the task is not yours, ask that person")
 	textAssignerVoids     = i18n.T("only the unit that assigned this task may void it; if the task was entered by mistake, tell that unit")
 )
