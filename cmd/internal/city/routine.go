@@ -480,6 +480,8 @@ func (p *process) weight(trans *procedure.Transition, nearest string, byApplican
 	switch {
 	case trans.Suspends != nil:
 		return p.ifEarly(30)
+	case p.IsInternal() && to == "" && p.postponesDue(trans):
+		return 0 // a simulated leader gives a task a new date only when asked
 	case slices.Contains(trans.Issues, procedure.Apology), p.postponesDue(trans):
 		return p.ifEarly(6)
 	case sendsBack(trans):

@@ -6,13 +6,14 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// assignTask has the chair of newEmptyWard fill in the form for a new task, and returns the task.
+// assignTask has the chair of newEmptyWard fill in the form for an oral task, and returns the task.
 func (act *fixture) assignTask(lead string) view.CaseDetail {
 	act.t.Helper()
 	page := act.get("anh", "/reception?procedure=assigned-task")
@@ -21,7 +22,6 @@ func (act *fixture) assignTask(lead string) view.CaseDetail {
 	form := sent(page, "value.subject")
 	form.Set("value.subject", "Nạo vét mương")
 	form.Set("value.due", "2026-12-18")
-	form.Set("paper.assignment", "on")
 	form.Set("lead", lead)
 	posted := act.post("anh", "/reception", form)
 	act.expect(posted, http.StatusSeeOther)
@@ -63,6 +63,60 @@ func TestReportOfATaskGoesToTheOfficersOwnHeadAndMayBeText(t *testing.T) {
 	act.expect(act.get("phong", "/cases/"+number), http.StatusOK, report, `value="approve"`)
 }
 
+func TestChairCanGiveALateTaskANewDate(t *testing.T) {
+	act := newEmptyWard(t)
+	number := act.assignTask("kinh-te").Number
+	act.check(act.Advance(t.Context(), time.Date(2026, 12, 21, 2, 0, 0, 0, time.UTC)))
+	act.expectNone(act.get("phong", "/cases/"+number), "do=set_date")
+
+	form := act.get("anh", "/cases/"+number+"?do=set_date")
+	act.press("anh", form, number, "set_date", url.Values{"value.reason": {"Bão"}, "value.due": {"2026-12-30"}})
+	task, err := act.in("phuong-hoan-kiem").Case(t.Context(), number)
+	if act.check(err); task.Result.Due == nil || task.Result.Due.Format(time.DateOnly) != "2026-12-30" {
+		t.Errorf("the task is due on %v, want 30 December", task.Result.Due)
+	}
+	act.checkAudit("phuong-hoan-kiem")
+}
+
+func TestOnlyTheAssignersUnitCorrectsTheDateOfATask(t *testing.T) {
+	act := newEmptyWard(t)
+	number := act.assignTask("kinh-te").Number
+	act.mustDo(number, "phong", "take", nil)
+
+	input := map[string]any{"due": "2026-12-30", engine.KeyReason: "Gõ nhầm"}
+	_, err := act.in("phuong-hoan-kiem").Do(t.Context(), number, engine.Command{Actor: "quynh", Event: engine.Correct, Input: input})
+	if refused, ok := errors.AsType[*errs.RefusedError](err); !ok || refused.Detail.Code != errs.CodeNotYours {
+		t.Errorf("the assignee's correction: got %v, want it refused as not hers", err)
+	}
+	act.mustDo(number, "anh", engine.Correct, input)
+	act.checkAudit("phuong-hoan-kiem")
+}
+
+func TestSupportingUnitsAreAskedForByTheTitleOfTheirRole(t *testing.T) {
+	act := newEmptyWard(t)
+	number := act.assignTask("kinh-te").Number
+	act.mustDo(number, "phong", "take", nil)
+
+	form := act.get("quynh", "/cases/"+number+"?do=ask_support")
+	page := act.press("quynh", form, number, "ask_support", url.Values{"paper.question": {"on"}, "number.supporters": {"2"}})
+	act.expect(page, http.StatusUnprocessableEntity, "Đơn vị phối hợp, số 2")
+	act.expectNone(page, "“first”", "“second”")
+}
+
+func TestOfficerCannotAskForADateThatHasPassed(t *testing.T) {
+	act := newEmptyWard(t)
+	number := act.assignTask("kinh-te").Number
+	act.mustDo(number, "phong", "take", nil)
+
+	input := map[string]any{"wanted_due": "2026-01-15", engine.KeyReason: "Mưa kéo dài"}
+	_, err := act.in("phuong-hoan-kiem").Do(t.Context(), number, engine.Command{Actor: "quynh", Event: "ask_date", Input: input})
+	if err == nil {
+		t.Error("a date in last January was accepted")
+	}
+	input["wanted_due"] = "2027-01-15"
+	act.mustDo(number, "quynh", "ask_date", input)
+}
+
 func TestOnlyTheAssignerCanTransferATaskAndItsUnitCannotVoidIt(t *testing.T) {
 	act := newShippedProvince(t)
 	act.adoptShipped(provinceAdministrator, "assigned-task", nil)
@@ -91,4 +145,7 @@ func TestOnlyTheAssignerCanTransferATaskAndItsUnitCannotVoidIt(t *testing.T) {
 	act.expectNone(act.get(shippedWard+":phong", "/cases/"+opened.Number), engine.Transfer)
 	act.expect(act.get(shippedWard+":anh", "/cases/"+opened.Number), http.StatusOK, "do="+engine.Transfer)
 	act.check(do("anh", engine.Transfer, transfer))
+	act.check(act.RunOnce(t.Context()))
+	act.checkAudit(shippedWard)
+	act.checkAudit(shippedNeighbour)
 }
