@@ -35,7 +35,8 @@ type LeaveChange struct {
 // substitute are told.
 //
 // The caller needs [auth.OpLeaveRecord] for the officer. An administrator may record any leave. A head may record that
-// of the officers below them, from today until a year ahead, and name another of those officers as the substitute.
+// of the officers below them, from today until a year ahead, and name another of those officers as the substitute. A
+// head with several officers must keep somebody at work in each role of the head's own unit.
 //
 // RecordLeave returns [errs.ErrNotFound] if no leave begins on change.Replaces, and [errs.ErrInvalid] if the leave is
 // invalid.
@@ -76,7 +77,7 @@ func (c Client) recordLeave(ctx context.Context, change LeaveChange) (Effect, er
 	if err != nil {
 		return Effect{}, err
 	}
-	if err := call.checkHeadsLeave(checkCtx, district, old, change); err != nil {
+	if err := call.checkHeadsLeave(checkCtx, district, old, change, file.Leave); err != nil {
 		return Effect{}, err
 	}
 
@@ -130,8 +131,10 @@ func (change *LeaveChange) applyTo(file *organisation.File) (old organisation.Le
 }
 
 // checkHeadsLeave applies the limits for a caller who is only a head. old is the leave that change replaces, or the
-// zero Leave.
-func (c *call) checkHeadsLeave(ctx context.Context, district string, old organisation.Leave, change LeaveChange) error {
+// zero Leave. after is all the district's leave, with the change.
+func (c *call) checkHeadsLeave(
+	ctx context.Context, district string, old organisation.Leave, change LeaveChange, after []organisation.Leave,
+) error {
 	reach, err := c.Rights.Reach(ctx, auth.OpLeaveRecord, district)
 	if err != nil || reach >= auth.ReachDistrict {
 		return err
@@ -151,14 +154,19 @@ func (c *call) checkHeadsLeave(ctx context.Context, district string, old organis
 	}
 	today := state.Zone().DateOf(now)
 	isOver := old.From != 0 && old.To < today
-	if isOver || daysBefore(today, old) != daysBefore(today, leave) {
+	keepsHours := slices.Equal(old.Hours, leave.Hours)
+	hasBegun := old.From != 0 && old.From < today
+	if isOver || daysBefore(today, old) != daysBefore(today, leave) || (hasBegun && !keepsHours) {
 		return errs.New(errs.ErrInvalid, "only an administrator can record or change leave for days that have passed").
 			WithHint("begin a new leave today, or end the current one with yesterday")
 	}
 	if leave.To > max(today+maxLeaveDays, old.To) {
 		return errs.New(errs.ErrInvalid, "the leave ends more than a year from now").WithHint("check the year")
 	}
-	isWithinOld := leave.Substitute == old.Substitute && old.From <= leave.From && leave.To <= old.To
+	if err := checkCover(state.Timeline.Latest(), c.Who.Officer, after, max(today, leave.From), leave.To); err != nil {
+		return err
+	}
+	isWithinOld := leave.Substitute == old.Substitute && keepsHours && old.From <= leave.From && leave.To <= old.To
 	if leave.Substitute == "" || isWithinOld { // nobody gains powers
 		return nil
 	}
@@ -188,4 +196,44 @@ func checkSubstitute(org *organisation.View, head string, leave organisation.Lea
 		}
 	}
 	return nil
+}
+
+// checkCover returns ErrDenied if, on a day from first to last, the leave in after takes the last officer of a role out
+// of head's own unit. Such time is charged to the unit above, so the head could pass a delay up by sending everybody on
+// leave. A head with a single officer has no substitute to name, and is not refused.
+func checkCover(org *organisation.View, head string, after []organisation.Leave, first, last calendar.Date) error {
+	below := slices.DeleteFunc(slices.Clone(org.People()), func(id string) bool { return !org.IsBelow(id, head) })
+	before := org.Leave()
+	for _, unit := range org.Units() {
+		if len(below) < 2 || unit.Head != head || unit.Parent == "" || org.Oversees(head, unit.Parent) {
+			continue
+		}
+
+		var roles []string
+		for _, officer := range unit.Officers {
+			roles = append(roles, officer.Roles...)
+		}
+		slices.Sort(roles)
+		for _, role := range slices.DeleteFunc(slices.Compact(roles), organisation.IsBuiltInRole) {
+			officers := unit.OfficersInRole(role)
+			for day := first; day <= last; day++ {
+				if isAnyCovered(officers, before, day) && !isAnyCovered(officers, after, day) {
+					return errs.New(errs.ErrDenied, "with this leave, some work of “%v” would have nobody to do it", unit.Title).
+						WithHint("name a substitute who is at work, or ask a higher head or an administrator")
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// isAnyCovered reports whether one of officers is at work throughout day, or has a substitute who is.
+func isAnyCovered(officers []string, all []organisation.Leave, day calendar.Date) bool {
+	leaveOf := func(id string) int {
+		return slices.IndexFunc(all, func(l organisation.Leave) bool { return l.Officer == id && l.From <= day && day <= l.To })
+	}
+	return slices.ContainsFunc(officers, func(id string) bool {
+		i := leaveOf(id)
+		return i < 0 || (all[i].Substitute != "" && leaveOf(all[i].Substitute) < 0)
+	})
 }

@@ -43,6 +43,11 @@ func TestHeadRecordsOnlyPresentLeaveOfOfficersBelow(t *testing.T) {
 	cancel := func(officer string, begins calendar.Date) admin.LeaveChange {
 		return admin.LeaveChange{Leave: engine.Leave{Officer: officer}, Replaces: today + begins, Cancel: true}
 	}
+	mornings := func(change admin.LeaveChange) admin.LeaveChange {
+		morning, _ := calendar.ParseSession("08:00-12:00")
+		change.Hours = []calendar.Session{morning}
+		return change
+	}
 
 	for _, x := range []struct {
 		what, by string
@@ -69,6 +74,7 @@ func TestHeadRecordsOnlyPresentLeaveOfOfficersBelow(t *testing.T) {
 		{"backdated, by the administrator", "quan", leave("lan", -5, 2, "oanh"), nil},
 		{"cancelling a leave that has begun", "ha", cancel("lan", -5), errs.ErrInvalid},
 		{"moving its first day", "ha", edit(-5, leave("lan", -6, 2, "oanh")), errs.ErrInvalid},
+		{"changing its hours", "ha", edit(-5, mornings(leave("lan", -5, 2, "oanh"))), errs.ErrInvalid},
 		{"extending the administrator's substitute", "ha", edit(-5, leave("lan", -5, 3, "oanh")), errs.ErrDenied},
 		{"ending it before yesterday", "ha", edit(-5, leave("lan", -5, -2, "oanh")), errs.ErrInvalid},
 		{"ending it with yesterday", "ha", edit(-5, leave("lan", -5, -1, "oanh")), nil},
@@ -82,6 +88,32 @@ func TestHeadRecordsOnlyPresentLeaveOfOfficersBelow(t *testing.T) {
 	district, err := c.Operator().InDistrict("hamlet").District(t.Context())
 	if Must(t, err); len(district.Leave) != 3 || district.LeaveOn("lan", today-1) == nil || district.LeaveOn("lan", today) != nil {
 		t.Errorf("the leave is %+v, want Ha's, Shared's, and Lan's until yesterday", district.Leave)
+	}
+}
+
+func TestHeadCannotPassHerUnitsDelayUpBySendingEverybodyOnLeave(t *testing.T) {
+	c := VirtualCity(t)
+	c.Load(Replaced(Replaced(hamlet, "lan: [list_reader], my: [list_reader]", "lan: [officer], my: [officer], son: [list_reader]"),
+		"roles: {}", "roles: {officer: [office]}"))
+	Must(t, c.Advance(t.Context(), Monday))
+	today := calendar.Zone{}.DateOf(Monday)
+
+	for _, x := range []struct {
+		what, by, officer, substitute string
+		want                          error
+	}{
+		{"one of two officers", "ha", "lan", "", nil},
+		{"the other too", "ha", "my", "", errs.ErrDenied},
+		{"with a substitute who is away", "ha", "my", "lan", errs.ErrDenied},
+		{"with a substitute who is at work", "ha", "my", "son", nil},
+		{"that substitute", "ha", "son", "", errs.ErrDenied},
+		{"the same, by the head of the unit that is then charged", "chair", "son", "", nil},
+	} {
+		leave := engine.Leave{Officer: x.officer, From: today, To: today + 2, Substitute: x.substitute}
+		_, err := admin.For(c.AsOfficer("hamlet", x.by)).RecordLeave(t.Context(), admin.LeaveChange{Leave: leave})
+		if !errors.Is(err, x.want) {
+			t.Errorf("%s: %v, want %v", x.what, err, x.want)
+		}
 	}
 }
 
