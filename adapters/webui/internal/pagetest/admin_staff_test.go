@@ -4,8 +4,10 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
@@ -13,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 var invitationSecret = regexp.MustCompile(`invitation=([a-z0-9.-]+)`)
@@ -203,5 +206,44 @@ func TestAuditNamesHeadWhoseLeaveTookADelayOffAnOfficer(t *testing.T) {
 	text := render.Text(doc, i18n.EN)
 	if !regexp.MustCompile(`by “an” .*: recorded leave for “binh”`).MatchString(text) {
 		t.Errorf("the audit does not name the head:\n%s", text)
+	}
+}
+
+func TestAuditSaysThatLeaveWasEnteredAfterTheOfficerHadWorkedThatDay(t *testing.T) {
+	act := newFixtureWith(t, strings.Replace(permit, "starts: [sign]", "starts: [examine]", 1))
+	act.transition(act.fileCase("Trần Thị Nở"), "binh", engine.Claim)
+	act.check(act.Advance(t.Context(), monday.Add(7*time.Hour)))
+	form := url.Values{"to": {"2026-11-30"}}
+	act.post("an", "/admin/absence?officer=binh", again(form, act.post("an", "/admin/absence?officer=binh", form)))
+	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 14)))
+
+	doc, err := audit.For(act.in("xa-a").InLanguage(i18n.EN)).Audit(t.Context(), "", audit.ClientOptions{})
+	act.check(err)
+	if !slices.ContainsFunc(doc.Findings, func(f auditview.AuditFinding) bool {
+		return strings.Contains(f.Message.In(i18n.EN), "a day on which the officer worked")
+	}) {
+		t.Errorf("the audit does not say that Binh had worked: %v", doc.Findings)
+	}
+}
+
+func TestNewHeadTakesOverTheWorkOfTheHead(t *testing.T) {
+	for address, form := range map[string]url.Values{
+		"/admin/unit?unit=kinh-te":                {"head": {"ron"}},
+		"/admin/officer?officer=ron&unit=kinh-te": {"head": {"yes"}},
+	} {
+		act := newEmptyWard(t)
+		preview := act.post("ich", address, filledIn(act.get("ich", address), form))
+		digest := regexp.MustCompile(`name="confirm" value="(\w+)"`).FindStringSubmatch(preview.text)
+		if digest == nil {
+			t.Fatalf("%s has no preview:\n%s", address, preview.text)
+		}
+		act.expect(act.post("ich", address, filledIn(preview, url.Values{"confirm": digest[1:]})), http.StatusOK, "Phiếu mời")
+
+		district, err := act.in("phuong-hoan-kiem").District(t.Context())
+		act.check(err)
+		roles := district.Unit("kinh-te").Officers
+		if !slices.Contains(roles["ron"], "head") || slices.Contains(roles["phong"], "head") || len(roles["phong"]) == 0 {
+			t.Errorf("after %s, the roles are %v", address, roles)
+		}
 	}
 }
