@@ -29,7 +29,28 @@ func addOpinionForms(req *ui.Request, page *CasePage, c *view.CaseDetail) {
 		slices.SortStableFunc(form.Fields, func(a, b forms.Field) int { return isFile(a) - isFile(b) })
 		page.Opinions = append(page.Opinions, form)
 		page.IsWorkFirst = true
+		page.AnswersFor = ui.Deref(ui.Deref(c.Assignee).Office).Title
 	}
+}
+
+// addApplicationValues adds the values of the application to the page of a request for an opinion, if the user is to
+// answer it and may see the application's own page. Call it after addOpinionForms.
+func addApplicationValues(req *ui.Request, page *CasePage, c *view.CaseDetail) error {
+	if len(page.Opinions) == 0 || !c.IsParentVisible {
+		return nil
+	}
+	application, err := req.Client.Case(req.Ctx(), *c.Parent)
+	if err != nil {
+		return err
+	}
+
+	for _, v := range application.Fields {
+		isShown := slices.ContainsFunc(page.Values, func(row valueRow) bool { return row.Title == v.Title })
+		if !isShown && !v.IsPersonal {
+			page.Values = append(page.Values, valueRow{Title: v.Title, Value: v.Value})
+		}
+	}
+	return nil
 }
 
 // conditionNotes returns what other offices wrote when they agreed, so that it is read before the case is decided.

@@ -7,6 +7,10 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/procedures"
 )
 
 // newPermitAtFirePolice returns a ward in which Thuy has inspected the site of a house of eight floors, and the fire
@@ -55,6 +59,102 @@ func TestConsultedOfficeSeesTheApplicationAndBothAnswersAndItsConditionReachesTh
 	act.press("que", answers, request, "agree", url.Values{"value.reason": {condition}})
 	act.check(act.RunOnce(t.Context()))
 	act.expect(act.note("sang", number, `id="do"`), http.StatusOK, "Fire police agreed on", condition)
+	act.checkAudit("phuong-hoan-kiem")
+}
+
+// checkAudit replays a district's history, and fails the test unless the audit passes.
+func (act *fixture) checkAudit(district string) {
+	act.t.Helper()
+	doc, err := audit.For(act.in(district)).Audit(act.t.Context(), "", audit.ClientOptions{})
+	if act.check(err); !doc.OK {
+		act.t.Errorf("the audit of %s fails: %s", district, doc.Verdict.In(i18n.EN))
+	}
+}
+
+func TestConsultedOfficeOfTheSameDistrictSeesTheApplicantAndValuesThatWereNotSent(t *testing.T) {
+	const shed = `{language: 1, procedure: shed, version: 1, title: Shed, legal: {basis: [Act]}, confidential: false,
+  roles: {one_stop: Desk, fire_police: Fire police}, documents: {plan: Plan},
+  data: {owner: {type: string, personal: true, title: Owner}, home: {type: string, personal: true, title: Home},
+    floors: {type: integer, title: Floors}},
+  timers: {legal: {title: Limit, basis: [Act], within: 20 days}},
+  open: {title: File, by: [one_stop], needs: [owner, home, floors, plan], to: check},
+  states: {
+    check: {owner: one_stop, duty: Check, within: 15 days, opens: {fire: {at: fire_police, within: 9 days, with: {plan: plan}}},
+      waits_for: child, transitions: {grant: {title: Grant, after: all children, to: done}}},
+    done: {title: Done, outcome: done}}}`
+	const name, floors, home = "Trần Thị Nở", "<dt>Floors</dt><dd>8", "12 Hàng Bạc"
+
+	for what, x := range map[string]struct {
+		old, new      string
+		shown, hidden []string
+	}{
+		"a document is sent": {"", "", []string{"<h1>" + name, floors}, []string{home}},
+		"nothing is sent":    {", with: {plan: plan}", "", []string{floors}, []string{name, home}},
+		"it is confidential": {"confidential: false", "confidential: true", nil, []string{name, floors, home}},
+	} {
+		t.Run(what, func(t *testing.T) {
+			act := newEmptyWard(t)
+			act.publish(strings.Replace(shed, x.old, x.new, 1))
+			file, err := procedures.District("phuong-hoan-kiem")
+			act.check(err)
+			act.load(strings.Replace(string(file), "procedures:\n", "procedures:\n  shed: {}\n", 1))
+			opened, err := act.in("phuong-hoan-kiem").OpenCase(t.Context(), engine.Opening{
+				Procedure: "shed", Command: engine.Command{Actor: "em", Input: map[string]any{
+					"owner": name, "home": home, "floors": 8, "plan": engine.OnPaper,
+				}},
+			})
+			act.check(err)
+			act.check(act.RunOnce(t.Context()))
+
+			page := act.getInEnglish("que", "/cases/"+opened.Number+".1")
+			act.expect(page, http.StatusOK, append(x.shown, "Send the answer")...)
+			act.expectNone(page, x.hidden...)
+			if isListed := strings.Contains(act.get("que", "/").text, name); isListed != (x.old == "") {
+				t.Errorf("the row has the name: %t", isListed)
+			}
+			act.expectNone(act.get("que", "/cases/"+opened.Number), name)
+			act.expectNone(act.get("quynh", "/cases/"+opened.Number+".1"), name)
+		})
+	}
+}
+
+// newInquiryByPost returns a case in which Minh has written to a commune that does not use motcua.
+func newInquiryByPost(t *testing.T) (act *fixture, number string) {
+	act = newShippedProvince(t)
+	act.adoptShipped(provinceAdministrator, "marital-status-certificate", nil)
+	ward := act.in(shippedWard)
+	opened, err := ward.OpenCase(t.Context(), engine.Opening{
+		Procedure: "marital-status-certificate", Command: engine.Command{Actor: "em", Input: map[string]any{
+			"declaration": engine.OnPaper, "requester": "Tạ Văn Nam", "purpose": "marriage",
+		}},
+	})
+	act.check(err)
+	for _, cmd := range []engine.Command{
+		{Actor: "em", Event: "accept"},
+		{Actor: "minh", Event: "inquire", Input: map[string]any{
+			"inquiry": engine.OnPaper, "commune": procedure.OtherDistrict, engine.KeyReason: "Đã kết hôn chưa?",
+		}},
+	} {
+		_, err := ward.Do(t.Context(), opened.Number, cmd)
+		act.check(err)
+	}
+	act.check(act.RunOnce(t.Context()))
+	return act, opened.Number
+}
+
+func TestOfficerWhoCopiesAnOutsideAnswerIsNotAskedForHisOwnOpinion(t *testing.T) {
+	const minh = shippedWard + ":minh"
+	act, number := newInquiryByPost(t)
+	act.expect(act.getInEnglish(minh, "/"), http.StatusOK, ">Record the answer</a>")
+	page := act.getInEnglish(minh, "/cases/"+number+".1")
+	act.expect(page, http.StatusOK, "The answer of: Commune of a former residence", "Record the answer: Agree")
+	act.expectNone(page, "Your opinion", "asking office")
+
+	// He has the application already, so claiming it is not his next step.
+	visible, _, _ := strings.Cut(act.note(minh, number, `id="do"`).text, "Other actions")
+	if strings.Contains(visible, `value="claim"`) {
+		t.Errorf("the main action is to claim the case:\n%s", visible)
+	}
 }
 
 func TestMainActionWarnsBeforeAskingAnObjectingOfficeAgainAndTheRefusalIsBesideIt(t *testing.T) {
@@ -118,6 +218,10 @@ func TestPagesOfTasksOpinionsAndProceduresFitInBrowser(t *testing.T) {
 	look("task-report", "quynh", "/cases/"+task+"?do=submit&")
 	look("owners", "ich", "/editor?")
 	b.Expect("Goes to: Signer")
+
+	byPost, inquired := newInquiryByPost(t)
+	b, site = byPost.browse(&user)
+	look("outside-answer", shippedWard+":minh", "/cases/"+inquired+".1?")
 
 	province := newShippedProvince(t)
 	province.adoptShipped(provinceAdministrator, "certified-copy", nil)

@@ -167,7 +167,7 @@ func (c reader) addOfficeDetail(
 
 // nameAndContact returns the name and telephone number of a case's applicant. The case's personal values must already
 // be loaded. If a child case lacks the name or number, it is taken from the parent case. That happens only if both
-// cases are in the same district and the caller may read the personal data of both.
+// cases are in the same district and the caller may read the personal data of both, or for [reader.nameInOpinion].
 func (c reader) nameAndContact(ctx context.Context, described *presenter.Case) (name, contact string, err error) {
 	name = described.Applicant()
 	contact = described.Values()[procedure.Phone]
@@ -190,6 +190,10 @@ func (c reader) nameAndContact(ctx context.Context, described *presenter.Case) (
 	}
 	if err := c.Read.AddPrivate(ctx, parent); err != nil {
 		return "", "", err
+	}
+	if !parent.IsReadable && described.ApplicantField() == "" {
+		name, err = c.nameInOpinion(ctx, described, parent)
+		return name, contact, err
 	}
 
 	// A child with its own name field may concern another person than its parent does. Keep the child's name, and use

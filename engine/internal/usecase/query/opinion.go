@@ -21,9 +21,9 @@ import (
 )
 
 // An opinion is a child case that asks another office to agree or object. The officers of the opinion may have no
-// access to the parent case, and vice versa. This file lets each side read one thing from the other: the parent's
-// question, and the files of the answer. It also lets a later case of the application read the reason for an objection.
-// Nothing is copied, so erasing the original removes it for all readers.
+// access to the parent case, and vice versa. This file lets each side read a little from the other: the parent's
+// question and applicant, and the files of the answer. It also lets a later case of the application read the reason for
+// an objection. Nothing is copied, so erasing the original removes it for all readers.
 //
 // These reads are exceptions to law 5 (see package engine), and are allowed only for display. Stored statistics must
 // not depend on the question or the files.
@@ -82,6 +82,23 @@ func (c reader) question(ctx context.Context, request *presenter.Case) (text str
 // that office. The officer writes the question in the entry's Reason.
 func putsQuestion(entry *journal.Entry) bool {
 	return entry.ByOfficer() && !entry.Reason.IsZero()
+}
+
+// nameInOpinion returns the name of parent's applicant to a caller who may read request, but not parent's personal data.
+// The result is "" unless request asks for an opinion and came with documents, which name the applicant anyway. Both
+// cases must be in one district, because another district gets only what the procedure sends.
+func (c reader) nameInOpinion(ctx context.Context, request, parent *presenter.Case) (string, error) {
+	isSent := func(doc journal.Document) bool { return !isTransitionInput(request.Machine, doc.Name) }
+	if !request.Machine.IsOpinion() || parent.Machine.Confidential || !slices.ContainsFunc(request.File.Documents, isSent) {
+		return "", nil
+	}
+
+	key := record.CaseKey(parent.File.District, parent.File.ID)
+	private, err := store.PrivateOf(ctx, c.Store, key.District, key.Case)
+	if name := journal.FindFieldValue(parent.File.Data, parent.ApplicantField()); name != nil {
+		return string(record.Find(private, name.Commitment)), errmap.Wrap(err)
+	}
+	return "", errmap.Wrap(err)
 }
 
 // addAnswer adds to doc, the description of child, the files and conditions of the other office's answer, and any
