@@ -327,7 +327,7 @@ func setOf(ids []uuid.UUID) map[uuid.UUID]bool {
 // is another page, but at most snapshot.PageSize.
 func (b *builder) batchSize() int {
 	if b.query.Limit > 0 {
-		return min(b.query.Limit+1, snapshot.PageSize)
+		return min(b.query.Limit, snapshot.PageSize-1) + 1 // Limit may be math.MaxInt
 	}
 	return snapshot.PageSize
 }

@@ -1,6 +1,7 @@
 package behaviour
 
 import (
+	"math"
 	"testing"
 
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
@@ -11,6 +12,7 @@ func TestTotalEqualsLengthOfWholeList(t *testing.T) {
 	queries := []view.Query{
 		{}, {Open: true}, {Ended: true}, {Procedure: "permit"}, {Procedure: "permit", State: "sign"}, {Officer: "an"},
 		{Mine: "an"}, {Mine: "an", AnyOverdue: true}, {AnyOverdue: true}, {Suspended: true}, {Outcome: view.OutcomeDone},
+		{Limit: math.MaxInt},
 	}
 	for seed := range uint64(3) {
 		c := VirtualCity(t)
