@@ -24,8 +24,8 @@ import (
 // The engine holds the task's lease while the worker runs, so any number of engines and of callers of
 // [Client.LeaseTasks] can share a task. Each engine runs up to Config.MaxHandlers calls at once.
 //
-// The transition is committed only once, but the worker may run again after a crash, a failure or a concurrent change
-// to the case. So pass the case's TaskID to other systems as an idempotency key.
+// The transition is committed only once, but the worker may run again after a crash, a failure, a suspension or a
+// correction of the case. So pass the case's TaskID to other systems as an idempotency key.
 //
 // Work returns ErrNotFound if no published procedure has the task, and ErrConflict if this engine already has a worker
 // for it. A step that waits for the applicant to pay also names a task, but no worker is called for it. Work returns
@@ -35,8 +35,9 @@ import (
 // # Failures
 //
 // A task that fails is retried with exponential backoff from 5 seconds to an hour, for as long as the case stays in the
-// state. [Engine.Health] lists it under the name "task:<task>". If the state has the key "attempts", the engine makes
-// the state's transition with "after: failure" once they are used up. [Attempt] tells the worker which one it is using.
+// state. This engine's [Engine.Health] lists it under the name "task:<task>". If the state has the key "attempts", the
+// engine makes the state's transition with "after: failure" once they are used up. [Attempt] tells the worker which one
+// it is using.
 //
 //   - An ordinary error, a refused command, a panic, exceeding Config.HandlerTimeout, and the death of the process each
 //     use an attempt.
@@ -70,15 +71,14 @@ func Attempt(ctx context.Context) int {
 	return number
 }
 
-// maxTaskRuns is the most times that runTask calls a worker in one attempt, if the case keeps changing while the worker
-// runs.
+// maxTaskRuns is the most times that runTask sends a command in one attempt, if the case keeps changing.
 const maxTaskRuns = 3
 
 // runTask performs an automated step for attempt.Case. It calls handler, a worker registered with [Engine.Work], and
 // sends the resulting command. It does nothing if the case no longer waits for the named task.
 //
-// If the command is refused or conflicts, and the case has changed meanwhile, runTask calls the handler again with the
-// changed case, up to maxTaskRuns times in all.
+// If the command is refused or conflicts, and the case has changed meanwhile, runTask sends it again, up to maxTaskRuns
+// times in all. If the case's TaskID has changed too, it first calls the handler again.
 func (e *Engine) runTask(
 	ctx context.Context,
 	attempt task.Attempt,
@@ -87,8 +87,10 @@ func (e *Engine) runTask(
 ) (isCommitted bool, _ error) {
 	client := e.Operator().InDistrict(attempt.District)
 	var (
-		refusal   error // why the previous run's command failed
-		refusedAt int64 // the case's Seq in that run
+		cmd       Command // the handler's latest result
+		taskID    string  // the case's TaskID in that call
+		refusal   error   // why the command last failed
+		refusedAt int64   // the case's Seq at that time
 	)
 	for run := 0; ; run++ {
 		current, err := client.Case(ctx, attempt.Case.String())
@@ -112,7 +114,10 @@ func (e *Engine) runTask(
 			return false, refusal
 		}
 
-		cmd, err := handler(ctx, current)
+		if current.TaskID != taskID { // otherwise the result still holds, as after a note or a claim
+			taskID = current.TaskID
+			cmd, err = handler(ctx, current)
+		}
 		if err != nil {
 			return false, err
 		}

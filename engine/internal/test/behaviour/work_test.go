@@ -198,26 +198,30 @@ func TestWorkerWhoseClockLagsBehindTaskCreationStillCompletesTask(t *testing.T) 
 	}
 }
 
-func TestWorkerResultIsDiscardedIfCaseChangedMeanwhile(t *testing.T) {
+func TestWorkerResultIsDiscardedOnlyIfItsTaskChangedMeanwhile(t *testing.T) {
 	c, ctx := taskCity(t), t.Context()
-	noted, withdrawn := c.Open("").Case, c.Open("").Case
+	noted, corrected, withdrawn := c.Open("").Case, c.Open("").Case, c.Open("").Case
 	runs := map[string]int{}
 	Must(t, c.Work(ctx, "registry", func(ctx context.Context, v view.CaseDetail) (_ engine.Command, err error) {
 		switch runs[v.ID]++; {
 		case v.ID == withdrawn:
 			_, err = c.Do(ctx, v.ID, engine.Command{Event: "withdraw", Actor: engine.ActorApplicant})
-		case runs[v.ID] == 1:
+		case v.ID == noted:
 			_, err = c.Do(ctx, v.ID, engine.Command{Event: engine.Claim, Actor: "an"})
+		case runs[v.ID] == 1:
+			input := map[string]any{"name": "Lê Thị C", engine.KeyReason: "misread"}
+			_, err = c.Do(ctx, v.ID, engine.Command{Event: engine.Correct, Actor: "an", Input: input})
 		}
 		return found, err
 	}))
 	c.MustDo(noted, "verify", "an", Monday)
+	c.MustDo(corrected, "verify", "an", Monday)
 	c.MustDo(withdrawn, "verify", "an", Monday)
 	c.Load(MergedWard) // the cases are now in the log of a ward that has been merged into another
 	Must(t, c.RunOnce(ctx))
 	a, b := c.Row("ward", noted), c.Row("ward", withdrawn)
 	if a.State != "sign" || b.State != "withdrawn" ||
-		runs[noted] != 2 || runs[withdrawn] != 1 || len(c.Parked()) > 0 {
+		runs[noted] != 1 || runs[corrected] != 2 || runs[withdrawn] != 1 || len(c.Parked()) > 0 {
 		t.Errorf("in %s and %s after %v; parked %+v", a.State, b.State, runs, c.Parked())
 	}
 }
