@@ -29,6 +29,6 @@ type TaskLeases struct {
 type TaskFailure struct {
 	// Attempts is how many attempts the task has used.
 	Attempts int `json:"attempts"`
-	// NextTry is when the task can be leased again. It is null if the task is not tried again.
+	// NextTry is when the task can be leased again. It is null if the task has ended, or its case is suspended.
 	NextTry *time.Time `json:"next_try"`
 }

@@ -101,7 +101,8 @@ func (d *env) resolveEvent(now time.Time) (*procedure.Transition, error) {
 	if err := d.checkMovable(trans, now); err != nil {
 		return nil, err
 	}
-	givesUpTask := trans.IsFailure() && d.cmd.Actor == journal.Program
+	// A service must report the failure on its lease instead, so that it cannot give up on another worker's attempt.
+	givesUpTask := trans.IsFailure() && d.cmd.Actor == journal.Program && d.cmd.Service == ""
 	if trans.Automatic() && !givesUpTask {
 		return nil, d.refuse(casefile.CodeAutomatic, textAutomatic(trans))
 	}

@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -109,9 +110,12 @@ func (e *Engine) reportDelivery(
 		"attempt", delivery.Attempt,
 		"error", err,
 	)
-	if errors.Is(err, subscription.ErrRejected) {
+	switch {
+	case strings.HasPrefix(name, subscription.TaskPrefix):
+		log.WarnContext(ctx, "a task failed")
+	case errors.Is(err, subscription.ErrRejected):
 		log.WarnContext(ctx, "a message was rejected and will not be retried")
-	} else {
+	default:
 		log.WarnContext(ctx, "a message was not delivered, and is kept for another attempt")
 	}
 }

@@ -73,6 +73,7 @@ func TestTaskGivesUpOnlyAfterFailuresThatUseAttempts(t *testing.T) {
 		"three failures":       {[]error{failure, failure, failure}, []int{1, 2, 3}, "failed"},
 		"success at the last":  {[]error{failure, failure, nil}, []int{1, 2, 3}, "found"},
 		"a rejection":          {[]error{rejected}, []int{1}, "failed"},
+		"errors without cause": {[]error{&errs.UnreachableError{}, &errs.RejectedError{}}, []int{1, 1}, "failed"},
 		"outages use no tries": {[]error{unreachable, failure, outage, unreachable, failure, nil}, []int{1, 1, 2, 2, 2, 3}, "found"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -101,10 +102,13 @@ func TestTaskGivesUpOnlyAfterFailuresThatUseAttempts(t *testing.T) {
 	}
 }
 
-func TestOfficerCannotMakeFailureTransition(t *testing.T) {
+func TestNeitherOfficerNorServiceCanSendFailureTransition(t *testing.T) {
 	c, id := waitingCity(t, threeAttempts)
-	if _, err := c.Do(t.Context(), id, engine.Command{Event: "failed", Actor: "an"}); RefusalCode(err) != "automatic" {
-		t.Errorf("got %v", err)
+	cmd := engine.Command{Event: "failed", IfMatch: c.ETagAt(id, 2)}
+	for who, client := range map[string]*engine.Client{"officer": c.AsOfficer("ward", "an"), "service": c.As(registryWorker)} {
+		if _, err := client.Do(t.Context(), id, cmd); RefusalCode(err) != "automatic" {
+			t.Errorf("the %s gets %v", who, err)
+		}
 	}
 }
 

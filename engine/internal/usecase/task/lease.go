@@ -84,7 +84,7 @@ func beginCall(ctx context.Context, scope snapshot.Scope, name string) (context.
 	}
 	if isWorker := call.Who.IsOutsider() && call.Who.HasTask(name); !isWorker && !call.IsOperator {
 		return ctx, nil, errs.New(errs.ErrDenied, "only a service that has been given the task “%s” can lease it", name).
-			WithHint("use a service token for this task, and do not name an officer")
+			WithHint("use a service token for this task, check the task's name, and do not name an officer")
 	}
 	return ctx, call, nil
 }
@@ -237,6 +237,8 @@ func (q *Queue) Fail(ctx context.Context, scope snapshot.Scope, name, id string,
 	if err != nil {
 		return view.TaskFailure{}, errmap.Wrap(err)
 	}
+	q.eng.Config.Log.WarnContext(ctx, "a task failed",
+		"task", name, "district", s.District, "case", s.Case.String(), "attempts", s.Attempts, "error", cause)
 
 	doc := view.TaskFailure{Attempts: s.Attempts}
 	if s.state != nil && !s.HasGivenUp && !s.isOver {

@@ -144,7 +144,9 @@ func concernsTask(entry *journal.Entry) bool {
 // task becomes due at once, or as soon as its lease ends: a run that has failed may succeed now that the case has
 // changed.
 func (q *Queue) enqueue(ctx context.Context, name string, d subscription.Delivery) error {
+	mayBeRejected := false
 	s, err := q.update(ctx, name, store.Key{District: d.District, Case: d.Case}, func(s *step) error {
+		mayBeRejected = s.Stored == nil || s.Failures > 0 // saves a read after a task that succeeded at once
 		isRepeat := d.Seq <= s.Seq
 		s.Seq = max(s.Seq, d.Seq)
 		if s.state == nil {
@@ -163,11 +165,11 @@ func (q *Queue) enqueue(ctx context.Context, name string, d subscription.Deliver
 	if err != nil {
 		return err
 	}
-	if s.state == nil {
+	if s.state == nil && mayBeRejected {
 		return q.dropRejection(ctx, &s.Task)
 	}
 
-	if w := q.worker(name); w != nil && !s.Next.After(s.now) {
+	if w := q.worker(name); w != nil && s.state != nil && !s.Next.After(s.now) {
 		w.backlog.push(s.Task)
 		w.wakeup.Raise()
 	}
