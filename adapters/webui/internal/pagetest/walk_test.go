@@ -250,6 +250,9 @@ func (w *walker) send(officer string, form *html.Node) response {
 		case strings.HasPrefix(name, "returned.") && value != "file": // every document gets a new file
 		case kind == "hidden" || kind == "radio" || value != "":
 			values[name] = value
+		case name == "number."+procedure.FeeDue && values["number.pages"] != "": // it is computed from the pages
+		case kind == "date" && attribute(input, "max") != "":
+			values[name] = min(w.now.AddDate(0, 0, 20).Format(time.DateOnly), attribute(input, "max"))
 		case kind == "date":
 			values[name] = max(w.now.AddDate(0, 0, 20).Format(time.DateOnly), attribute(input, "min"))
 		case name == "value."+engine.KeyStated: // the applicant came just now
