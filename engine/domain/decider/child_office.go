@@ -263,10 +263,11 @@ func (d *env) recordAnswer(entry *journal.Entry, request *casefile.Child, end *C
 			entry.Data = append(entry.Data, fieldValue)
 		}
 	}
-	// The office began with copies of this case's values, so one that does not come back has been removed.
+	// The office began with copies of this case's values, so one that does not come back has been removed. It
+	// cannot know which of them this case needs.
 	for _, sent := range request.SentData {
 		isRemoved := transition.AcceptsInput(sent.Name) && journal.FindFieldValue(end.Data, sent.Name) == nil
-		if isRemoved && d.rules().RemovesValues() {
+		if isRemoved && d.rules().RemovesValues() && d.isRemovable(d.m.Field(sent.Name)) {
 			entry.Data = casefile.Upsert(entry.Data, sent.Name, journal.FieldValue{Name: sent.Name}, casefile.NameOfFieldValue)
 		}
 	}

@@ -125,7 +125,10 @@ func (d *decider) applyPassedCorrection(now time.Time) error {
 	// child may add new values only after it has ended, because until then it has returned none.
 	mayAdd := child == nil || child.EndState != ""
 	data = slices.DeleteFunc(data, func(fieldValue journal.FieldValue) bool {
-		adds := mayAdd && d.m.Field(fieldValue.Name) != nil && !fieldValue.IsRemoval()
+		if fieldValue.IsRemoval() { // this case may need a value that the sender could do without
+			return !d.isRemovable(d.m.Field(fieldValue.Name))
+		}
+		adds := mayAdd && d.m.Field(fieldValue.Name) != nil
 		return !adds && journal.FindFieldValue(d.c.Data, fieldValue.Name) == nil
 	})
 	documents = slices.DeleteFunc(documents, func(doc journal.Document) bool {

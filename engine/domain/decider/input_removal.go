@@ -46,8 +46,11 @@ func (d *env) checkRemovals(values ...journal.FieldValue) error {
 	return nil
 }
 
-// isRemovable reports whether the case has a value for field that the command may remove.
+// isRemovable reports whether the case has a value for field that the command may remove. field may be nil.
 func (d *env) isRemovable(field *procedure.Field) bool {
+	if field == nil {
+		return false
+	}
 	value := journal.FindFieldValue(d.c.Data, field.Name)
 	return value != nil && value.Source == "" && d.whyIndispensable(field).IsZero()
 }
@@ -56,7 +59,7 @@ func (d *env) isRemovable(field *procedure.Field) bool {
 func (d *env) whyIndispensable(field *procedure.Field) i18n.Text {
 	trans := d.m.State(d.c.State).Transition(d.cmd.Event) // nil for a correction
 	switch {
-	case isFeePaid(field) && trans != nil:
+	case isFeePaid(field) && (trans != nil || d.cmd.Event == journal.EventChildEnded):
 		return i18n.T("a payment is removed only by a correction that a head confirms")
 	case field.Name == procedure.Address && d.isSentBy(procedure.ResultByPost):
 		return i18n.T("the result is to be sent by post")

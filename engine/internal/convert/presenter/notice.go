@@ -2,6 +2,7 @@ package presenter
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/calendar/timetext"
@@ -35,9 +36,11 @@ func (c *Case) Notice(e *journal.Entry) *string {
 // before they send such a date, but the command line and programs cannot be asked.
 func (c *Case) withDateNotice(notice *string, e *journal.Entry) *string {
 	cal := c.Calendar()
-	for _, value := range e.Data {
+	for _, value := range slices.DeleteFunc(slices.Clone(e.Data), journal.FieldValue.IsComputed) {
 		date, isDate := calendar.ParseDate(value.Value.Text)
-		if !isDate || value.Value.Type != procedure.Date {
+		if value.Value.Type == procedure.Instant {
+			date = cal.DateOf(value.Value.Time)
+		} else if !isDate || value.Value.Type != procedure.Date {
 			continue
 		}
 

@@ -211,3 +211,74 @@ func TestDueDateOfLastYearIsRefusedAndOtherDoubtfulDatesAreQuoted(t *testing.T) 
 		}
 	}
 }
+
+func TestOldDateIsAcceptedIfItIsUnchangedOrNotTheCasesDueDate(t *testing.T) {
+	c := cityWithLicence(t, Replaced(eventLicence, `"name?", `, `"due?", `))
+	due := Monday.AddDate(0, 0, 7).Format("2006-01-02")
+	opened, err := openEvent(c, due)
+	Must(t, err)
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 6, 0)))
+	Must(t, streetEvent{c, opened.Case}.send("binh", "submit", map[string]any{"report": engine.OnPaper, "due": due}))
+
+	for _, limit := range []string{"within: 10 days before due}", "within: until due, deadline: false}"} {
+		c = cityWithLicence(t, Replaced(eventLicence, "within: until due}", limit))
+		if _, err := openEvent(c, "2025-06-30"); err != nil {
+			t.Errorf("%s: %v", limit, err)
+		}
+	}
+}
+
+func TestRemovalReachesChildCaseUnlessThatRequiresTheValue(t *testing.T) {
+	f := newCaseTree(t,
+		"\ndata:", "\ndata:\n  lane: {type: string, title: Ngõ | Lane}\n  plot: {type: string, title: Thửa | Plot}",
+		"by: [desk], issues: receipt", `by: [desk], needs: ["lane?", "plot?"], issues: receipt`,
+		"by: parent, to: asked", `by: parent, needs: ["lane?", plot], to: asked`,
+		"at: police", "at: police, when: has(data.plot), with: {lane: lane, plot: plot}")
+	input := map[string]any{"lane": "7", "plot": "12"}
+	f.id = mustOpen(f.City, engine.Opening{Procedure: "works", Command: engine.Command{Actor: "binh", Input: input}})
+	Must(t, f.RunOnce(t.Context()))
+
+	removal := because(engine.Correct, "binh", march(2, 10))
+	removal.Clear = []string{"lane", "plot"}
+	f.do("", removal)
+	f.do("", engine.Command{Event: engine.Confirm, Actor: "chi"})
+	if len(f.parent().Data) != 0 || f.child(0).Value("lane").Text != "" || f.child(0).Value("plot").Text != "12" {
+		t.Errorf("the parent has %v, and the child %v, which must keep only the plot", f.parent().Data, f.child(0).Data)
+	}
+	f.CheckAudit()
+}
+
+func TestOfficeThatDoesAStepRemovesOnlyWhatTheCaseCanDoWithout(t *testing.T) {
+	c := emptyCity(t)
+	c.Load(officeFile("survey", "province"))
+	c.Load(officeFile("ward", "commune", `survey: ["survey:field"]`))
+	adoptIn(c, "ward", `language: 1
+procedure: parcel
+version: 1
+title: Parcel
+legal: {basis: [Act]}
+roles: {one_stop: Desk, survey: Survey office}
+data:
+  lane: {type: string, title: Lane}
+  plot: {type: string, title: Plot}
+open: {title: Receive, by: one_stop, needs: ["lane?", plot], to: measure}
+states:
+  measure:
+    at: survey
+    owner: one_stop
+    duty: Measure
+    within: 2 working days
+    transitions: {measured: {title: Measured, needs: ["lane?", "plot?"], to: done}}
+  done: {title: Done, outcome: done}
+`)
+	opening := engine.Command{Actor: "mai", Input: map[string]any{"lane": "7", "plot": "12"}}
+	opened, err := c.InDistrict("ward").OpenCase(t.Context(), engine.Opening{Procedure: "parcel", Command: opening})
+	Must(t, err)
+	Must(t, c.RunOnce(t.Context()))
+
+	answer := engine.Command{Event: "measured", Actor: "tam", Clear: []string{"lane", "plot"}}
+	Must(t, ErrOf(c.InDistrict("survey").Do(t.Context(), c.Row("ward", opened.Case).OpenStepsRequest().ID, answer)))
+	Must(t, c.RunOnce(t.Context()))
+	streetEvent{c, opened.Case}.want("done", map[string]string{"lane": "", "plot": "12"})
+	c.CheckAudit()
+}

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -28,4 +29,14 @@ func TestCounterListsUncollectedResultsOldestFirst(t *testing.T) {
 
 	p.must(p.Advance(t.Context(), moment("04/03 09:00").AddDate(1, 0, 0)))
 	says(t, p.page(hoanKiem, "gam", "/reception"), "ready since 02/03/2026")
+}
+
+func TestAddressOfAResultThatGoesByPostCannotBeRemoved(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.accepted("household-business")
+	p.do(number, "gam", engine.Correct, input{"result_by": "post", "address": "1 Hàng Bài", "reason": "She asked"})
+
+	removal := engine.Command{Event: engine.Correct, Actor: "gam", Input: input{"reason": "Moved"}, Clear: []string{"address"}}
+	_, err := p.in(hoanKiem).Do(t.Context(), number, removal)
+	says(t, fmt.Sprint(err), "by post")
 }

@@ -191,16 +191,16 @@ func (c *inputConverter) addRemovals() {
 // staleDueDays is how long ago a due date must have passed for checkDueDates to take it for a mistyped year.
 const staleDueDays = 90
 
-// checkDueDates rejects a due date that passed long ago. Its timer would expire at once, and no correction clears that
-// expiry. A case that is entered late, with its time of receipt, may have such a date. Call checkDueDates after adding
-// all the input.
+// checkDueDates rejects a new due date that passed long ago, because the case would be late at once. A case that is
+// entered late, with its time of receipt, may have such a date. Call checkDueDates after adding all the input.
 func (c *inputConverter) checkDueDates(cal *calendar.Calendar) {
 	if c.cmd.Event == journal.EventCorrect || (c.opening != nil && c.opening.Received != "") {
 		return
 	}
 	for _, in := range c.out.Inputs {
 		date, isDate := calendar.ParseDate(in.Text)
-		if isDate && date < cal.DateOf(c.now)-staleDueDays && c.machine.IsDueDate(in.Name) {
+		isStale := isDate && date < cal.DateOf(c.now)-staleDueDays
+		if isStale && c.machine.IsDueDate(in.Name) && c.file.Value(in.Name).Text != in.Text {
 			c.addFieldErrorOf(in.Name, i18n.T("%s passed long ago; check the year", c.zone.FormatDate(date)))
 		}
 	}
@@ -245,8 +245,8 @@ func (c *inputConverter) addStated(text string) (fieldErr i18n.Text) {
 }
 
 // addAmount parses how far to extend the named timer, and appends the result to c.out.Amounts. The value is a duration,
-// a number of days, or a new due date. In a correction it can also be "none" (or the Vietnamese "không"), which removes an extension.
-// addAmount returns an error message if the value is invalid, and otherwise the zero Text.
+// a number of days, or a new due date. In a correction it can also be "none" (or the Vietnamese "không"), which removes
+// an extension. addAmount returns an error message if the value is invalid, and otherwise the zero Text.
 //
 //i18n:keep vocabulary
 func (c *inputConverter) addAmount(timer string, value input.Value) (fieldErr i18n.Text) {
