@@ -140,12 +140,17 @@ func (a *applicant) need(p *i18n.Printer) string {
 // writeMissing writes to body the list of documents that the applicant still has to supply. If the documents can be
 // uploaded, it says so. The site parameter is the base URL of the web pages, or "" if the message has no links.
 func (a *applicant) writeMissing(body *i18n.Printer, site string) {
-	// Use a copy of the case without personal data. The title of an extra document is free text written by an officer,
-	// and so counts as personal. The copy shows such a document by number instead.
-	waiting := *a.FirstWaiting()
-	waiting.Private = nil
-	for _, title := range waiting.AwaitedDocuments() {
-		body.Line("- %s", title)
+	// The title of an extra document is free text written by an officer, and so counts as personal. Only count those.
+	waiting, extra := a.FirstWaiting(), 0
+	for _, name := range waiting.File.Lacks {
+		if waiting.File.HasExtraDocument(name) {
+			extra++
+			continue
+		}
+		body.Line("- %s", waiting.DocumentTitle(name))
+	}
+	if extra > 0 {
+		body.Line("- %s", body.Tr("%d other {document|documents}; please ask the desk which", extra))
 	}
 
 	// Uploads go through the page that writeContact links to, and there is no link if site is empty.

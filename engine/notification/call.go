@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/apicall"
 	"github.com/motcua/motcua/engine/internal/apicall/authz"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
@@ -22,10 +23,9 @@ import (
 // Call is a message that the front desk must give by telephone, because it is owed to an applicant and cannot be sent.
 // Either no [Sender] reaches the applicant's address, or the address has rejected the message.
 type Call struct {
-	ID, Number string // of the case
-	// News completes "The case …", as in "has a new due date: Friday 6 March". It is the subject of the message.
-	News  string
-	Since time.Time // when the case last changed for the applicant
+	ID, Number string    // of the case
+	News       string    // what to say, as in "Tell the applicant that the case has a new due date: Friday 6 March"
+	Since      time.Time // when the case last changed for the applicant
 
 	machine *procedure.Machine
 }
@@ -144,6 +144,19 @@ func (nf *notifier) needsCall(ctx context.Context, a *applicant) (bool, error) {
 	senders := nf.Hooks.Senders()
 	isReached := senders.HasGateway || (senders.HasMail && to.Email != "")
 	return to != (outbound.Recipient{}) && (!isReached || !a.notified.RejectedAt.IsZero()), nil
+}
+
+// news tells an officer what to say to the applicant instead of the message that is owed.
+func (a *applicant) news() string {
+	p := &i18n.Printer{Lang: a.Lang}
+	news := a.summary(p)
+	if a.File.IsTransferred() {
+		news = p.Tr("was transferred to another district")
+	}
+	if a.owed.replaces == view.TopicResult {
+		news += p.Tr(", and that the earlier news of its result is withdrawn")
+	}
+	return p.Tr("Tell the applicant that the case %s", news)
 }
 
 // isWorthACall reports whether the message that is owed justifies an officer's time. It does not if it only says that

@@ -180,8 +180,6 @@ func (nf *notifier) callAbout(ctx context.Context, call *apicall.Call, key store
 		mayBeRejected := a.isOwedNotification(a.Now) && a.isWorthACall()
 		return nil, hasChildren || mayBeRejected || a.yieldsToUnsent || presenter.MayNeedApplicant(a.File), err
 	}
-	return &Call{
-		ID: a.File.ID, Number: a.Number, News: a.summary(&i18n.Printer{Lang: a.Lang}),
-		Since: a.History.LastChange().At, machine: a.Machine,
-	}, true, nil
+	since := a.History.LastChange().At
+	return &Call{ID: a.File.ID, Number: a.Number, News: a.news(), Since: since, machine: a.Machine}, true, nil
 }

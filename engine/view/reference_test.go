@@ -198,12 +198,13 @@ var notInJSON = map[string]string{
 
 	"CaseDetail.Papers":           "what the entries of history have issued",
 	"Option.Signs":                "only the pages print drafts",
+	"Option.PendingWarning":       "pending, in the case",
 	"LinkedCase.Due":              "due, in the notice of the transfer",
 	"CaseDetail.NeedsReplacement": "the correction in the entry of the void",
 	"CaseDetail.Supervision":      "the entries of history, and findings",
 	"Option.Named":                "concerned, in the same response",
 
-	"ApplicantNotification.NeedsCall": "sent and rejected",
+	"ApplicantNotification.NewsToRing": "topic, sent and rejected",
 }
 
 func TestEveryCaseDetailFieldIsIncludedInJSONUnlessExplicitlyExempt(t *testing.T) {

@@ -36,7 +36,7 @@ func newCallList(req *ui.Request, from string) (workList, error) {
 		row := caselist.NewRow(req, c)
 		row = caselist.Row{Anchor: "call-" + row.Anchor, URL: row.URL, Number: row.Number, Applicant: row.Applicant, Title: row.Title}
 		addPhone(&row, c)
-		row.Duty = req.Tr("Tell the applicant that the case %s", news[c.ID])
+		row.Duty = news[c.ID]
 		row.Remark = describeLacks(req, c)
 		row.Transition = calledButton(req, &c.Case, from)
 		list.Rows = append(list.Rows, row)
@@ -53,10 +53,11 @@ type callNote struct {
 // newCallNote returns the request to ring the applicant of c, or nil if none is needed or the user does not work on c.
 func newCallNote(req *ui.Request, c *view.CaseDetail) *callNote {
 	mayRing := c.IsReadable && (req.CanReceive() || forms.IsPossible(c.Next, engine.Note))
-	if !ui.Deref(c.ApplicantNotification).NeedsCall || !mayRing {
+	news := ui.Deref(c.ApplicantNotification).NewsToRing
+	if news == "" || !mayRing {
 		return nil
 	}
-	text := req.Tr("No message can reach the applicant, so please ring with the news: %s", c.Phone)
+	text := req.Tr("No message can reach the applicant, so please ring: %s. %s.", c.Phone, news)
 	return &callNote{Text: text, Button: calledButton(req, &c.Case, "")}
 }
 

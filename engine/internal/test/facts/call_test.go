@@ -2,8 +2,10 @@ package facts
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"net/url"
+	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine"
@@ -47,7 +49,7 @@ func TestCounterListsWhomToRingUntilTheyAreCalled(t *testing.T) {
 	p.apologise(number)
 	p.apologise(mailed)
 	says(t, p.counter(), "To ring 1", mobile, "Tell the applicant that the case has a new due date", "11 Mar", "Called")
-	says(t, p.page(hoanKiem, "ron", "/cases/"+number), "please ring with the news: "+mobile, "has not been notified")
+	says(t, p.page(hoanKiem, "ron", "/cases/"+number), "please ring: "+mobile, "that the case has a new due date", "has not been notified")
 
 	entries := p.show(number).Seq
 	says(t, p.ring(number), "Recorded “Called the applicant”", "!To ring")
@@ -62,6 +64,18 @@ func TestCounterListsWhomToRingUntilTheyAreCalled(t *testing.T) {
 	says(t, p.ring(number), "!To ring", "Hoàng Thị Gấm: Called the applicant")
 	p.do(number, "gam", "give_result", nil)
 	says(t, p.counter(), "!To ring")
+}
+
+func TestCallerIsToldOfATransferAndOfAWithdrawnResult(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.acceptedWith(mobile)
+	p.grant(number)
+	p.ring(number)
+	p.do(number, "gam", "reissue", input{"reason": "The name is wrong"})
+	says(t, p.counter(), "To ring 1", "the earlier news of its result is withdrawn")
+
+	p.transfer(p.acceptedWith(mobile))
+	says(t, p.counter(), "was transferred to another district")
 }
 
 func TestApplicantWhoseMailBouncesMustBeRung(t *testing.T) {
@@ -152,4 +166,18 @@ func TestReminderThatCannotBeSentMustBeRung(t *testing.T) {
 	p.at("01/04 09:00")
 	says(t, p.counter(), "To ring 1", "needs more documents")
 	says(t, p.ring(number), "!To ring")
+}
+
+func TestNobodyIsAskedToRingAboutAConfidentialCase(t *testing.T) {
+	for isConfidential, want := range map[bool]int{false: 1, true: 0} {
+		text := strings.Replace(licence, "roles:", fmt.Sprintf("confidential: %t\nroles:", isConfidential), 1)
+		p := newProvince(t, map[string]string{"licence": text})
+		p.load(borough)
+		number := p.openIn("borough", "licence", "cleo", input{"phone": mobile})
+		p.do(number, "cleo", "suspend", input{"reason": "A court must rule first"})
+
+		if calls, err := p.callsOf("borough", "cleo").Calls(t.Context()); err != nil || len(calls) != want {
+			t.Errorf("confidential: %t; the calls are %+v, and the error %v", isConfidential, calls, err)
+		}
+	}
 }
