@@ -138,6 +138,29 @@ func (h *History) HasMovedOn(e *Entry) bool {
 	}) != nil
 }
 
+// KeptDocuments returns the names of the office's documents that e submits again, unchanged since the case was sent
+// back. They came with an earlier transition of the same event, and e leaves them out.
+func (h *History) KeptDocuments(e *Entry) (kept []string) {
+	if e.Transition == nil || e.Route.IsReturn() || !e.Rules.KeepsReturnedDocuments() {
+		return nil
+	}
+
+	for _, document := range e.Machine.Documents {
+		name := document.Name
+		if !e.Transition.AcceptsInput(name) || name == procedure.Signed || !e.Machine.IsOfficesOwn(name) {
+			continue
+		}
+		filing := h.last(func(other *Entry) bool {
+			return other.Seq <= e.Seq && !other.Kind.IsAnnotation() && journal.FindDocument(other.Documents, name) != nil
+		})
+		returns := func(other *Entry) bool { return filing.Seq < other.Seq && other.Seq < e.Seq && other.Route.IsReturn() }
+		if filing != nil && filing.Event == e.Event && h.last(returns) != nil {
+			kept = append(kept, name)
+		}
+	}
+	return kept
+}
+
 // Giving returns the entries that gave the named field a value. A request for a correction only proposes one.
 func (h *History) Giving(field string) []*Entry {
 	return h.all(func(e *Entry) bool { return !e.Kind.IsAnnotation() && journal.FindFieldValue(e.Data, field) != nil })

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar/timetext"
+	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
@@ -209,9 +210,12 @@ func (c *Case) reissueMessage() string {
 		c.tr("The office has withdrawn its first decision, so do not use any copy of that decision."))
 }
 
-// revocationMessage tells the applicant that the office has taken back its request for documents, or returns "".
+// revocationMessage tells the applicant that the office has taken back its request for documents. It returns ""
+// if it has not, or if a later slip has newer news.
 func (c *Case) revocationMessage() string {
-	return textIf(c.Revocation() > 0,
+	seq := c.Revocation()
+	isLater := func(slip history.Paper) bool { return slip.Seq > seq }
+	return textIf(seq > 0 && !slices.ContainsFunc(c.History.Slips(), isLater),
 		c.tr("We asked you for more documents by mistake, and apologise. You need not supply them."))
 }
 

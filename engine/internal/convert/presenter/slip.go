@@ -34,7 +34,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	}
 
 	after := hist.CaseAfter(entry.Seq)
-	due, received := after.Due(), c.firstReceived()
+	due, received := after.Due(), c.receivedOnPaper(entry)
 	slip = c.newSlip(form, entry.At)
 	slip.Limit = c.limitOf(due)
 	c.addIssuer(&slip, entry)
@@ -78,6 +78,9 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	if kind == view.SlipNotice {
 		c.makeNotice(&slip, entry)
 	}
+	if c.File.Voided {
+		slip.Title = c.tr("%s (void, because the case was entered in error)", slip.Title)
+	}
 	if now := c.dueNow(kind, entry); slip.Due != "" && now != slip.Due {
 		slip.NewDue = now
 	}
@@ -118,6 +121,17 @@ func (c *Case) newSlip(form view.SlipForm, issued time.Time) view.Slip {
 // firstReceived returns when the application was first received. For a transferred case, that was in another district.
 func (c *Case) firstReceived() time.Time {
 	return calendar.Earliest(c.File.Origin.Received, c.File.CountsFrom())
+}
+
+// receivedOnPaper returns the time of receipt for a slip that e issued. It is that of the receipt which the applicant
+// then held, and so may be when missing documents arrived.
+func (c *Case) receivedOnPaper(e *history.Entry) time.Time {
+	for _, receipt := range slices.Backward(c.History.Receipts()) {
+		if receipt.Seq <= e.Seq && !c.File.CameByTransfer() {
+			return c.History.ReceiptOf(receipt).Received
+		}
+	}
+	return c.firstReceived()
 }
 
 // receivedBefore formats when a transferred application was first received, for a slip that gives a later time of

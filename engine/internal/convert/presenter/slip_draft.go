@@ -110,6 +110,10 @@ func (c *Case) DraftSlip(
 	if kind == view.SlipRefusal {
 		slip.Reason = cmp.Or(slip.Reason, proposed)
 	}
+	apology := c.History.Issuing(procedure.Apology, 0)
+	if kind == view.SlipApology && c.History.PromiseOf(apology).Equal(apology.Before.Due().Told) {
+		slip.Due = "" // no new date has been typed, and the old one must not pass for it
+	}
 	if !isSignerKnown { // leave the name to be written by hand
 		slip.Signer = ""
 		slip.SignerTitle = ""

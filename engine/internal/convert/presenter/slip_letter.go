@@ -15,7 +15,7 @@ import (
 func (c *Case) makeNotice(slip *view.Slip, e *history.Entry) {
 	slip.Title = c.noticeTitle(e)
 	slip.Values = c.fields(c.enteredDates(e))
-	slip.Reason = cmp.Or(c.noticeReason(e), c.lapseReason(e))
+	slip.Reason = cmp.Or(c.noticeReason(e, true), c.lapseReason(e))
 	c.addNoticeSigner(slip, e)
 
 	// Give the result's due date only if it has moved, because the applicant could otherwise mistake it for the day on
@@ -23,10 +23,10 @@ func (c *Case) makeNotice(slip *view.Slip, e *history.Entry) {
 	cal := c.History.Calendar
 	before, after := e.Before.Due().Told, c.History.CaseAfter(e.Seq).Due().Told
 	extension := e.ResultExtension()
-	if extension == nil {
-		slip.Due = ""
-	} else if c.Root == nil && !before.Equal(after) {
+	if isMoved := !before.IsZero() && !after.IsZero() && !before.Equal(after); isMoved && c.Root == nil {
 		slip.Before = c.slipTime(cal, before)
+	} else if extension == nil {
+		slip.Due = ""
 	}
 
 	office := cmp.Or(slip.Office, slip.DistrictTitle)

@@ -69,6 +69,9 @@ func (c *Case) LogbookRow() view.SlipCase {
 		row.Notes = []string{c.tr("Refused")}
 	}
 
+	if seq := c.History.LastReissue(); seq > 0 { // otherwise the row would hide that there was a result
+		row.Notes = append(row.Notes, c.tr("A result was withdrawn on %s, to be issued again", day(c.History.Entries[seq-1].At)))
+	}
 	if c.File.CameByTransfer() {
 		row.Notes = append(row.Notes, c.tr("Came by transfer; first received on %s", day(c.firstReceived())))
 	}

@@ -21,7 +21,7 @@ func (c *Case) noticePaper(slip history.Paper) Paper {
 	return Paper{
 		Paper:      slip,
 		Title:      c.noticeTitle(e) + inParentheses(dates, "; "),
-		Reason:     c.noticeReason(e),
+		Reason:     c.noticeReason(e, e.Channel == journal.ChannelSignIn),
 		IsOutdated: c.History.HasMovedOn(e) && !c.hasUpcomingDate(e),
 	}
 }
@@ -84,9 +84,12 @@ func (c *Case) enteredDates(e *history.Entry) map[string]string {
 // noticeReason returns the reason to print on the notice that entry e issued to the applicant. The officer's reason is
 // printed only if the entry closes, suspends or extends the application, or asks the applicant for something. Otherwise
 // the result is "", because the reason is internal.
-func (c *Case) noticeReason(e *history.Entry) string {
+//
+// The reason for a suspension or an extension may name a third party, so it also needs isChecked: an officer reads the
+// notice before the applicant does, or typed the reason in a form that said who would read it.
+func (c *Case) noticeReason(e *history.Entry, isChecked bool) string {
 	after := c.History.CaseAfter(e.Seq)
-	delays := e.Rules.NoticesGiveReasons() && (e.Kind == journal.Suspended || e.ResultExtension() != nil)
+	delays := isChecked && e.Rules.NoticesGiveReasons() && (e.Kind == journal.Suspended || e.ResultExtension() != nil)
 	isDecision := (e.Outcome != "" || delays) && c.File.Parent.Case == ""
 	asks := MayNeedApplicant(after) && stateAsksApplicant(e.Machine, after.State)
 	return textIf(isDecision || asks, c.reasonForApplicant(e))

@@ -45,7 +45,7 @@ func TestRefusalIsPrintedAsADraftWhileItIsSignedAndSealed(t *testing.T) {
 	says(t, p.page(hoanKiem, "phong", "/"), "Print for signing")
 	says(t, p.page(hoanKiem, "phong", "/cases/"+number), "Print for signing", "Notice of refusal Draft for signing")
 	says(t, p.page(hoanKiem, "phong", "/cases/"+number+"/refusal?draft=sign_refusal"),
-		draftMark, "ngày ...... tháng", nameTaken, signature+"Nguyễn Hải Phong")
+		draftMark, "(dự thảo)", "ngày ...... tháng", nameTaken, signature+"Nguyễn Hải Phong")
 	if seen := p.lookUp(number).Papers; len(seen) != 1 || p.show(number).State != "sign_refusal" {
 		t.Errorf("the draft has changed the case, or the applicant sees it among %+v", seen)
 	}
@@ -54,7 +54,7 @@ func TestRefusalIsPrintedAsADraftWhileItIsSignedAndSealed(t *testing.T) {
 	atSealing, err := refusal()
 	p.must(err)
 	p.do(number, "kim", "seal_refusal", input{"reason": nameTaken})
-	says(t, p.paper(number, "refusal"), "!"+draftMark, "ngày 02 tháng 03 năm 2026", "có quyền nộp lại hồ sơ hoặc khiếu nại")
+	says(t, p.paper(number, "refusal"), "!"+draftMark, "!(dự thảo)", "Số: ...", "ngày 02 tháng 03 năm 2026", "có quyền nộp lại hồ sơ hoặc khiếu nại")
 
 	want, err := refusal()
 	p.must(err)
@@ -74,6 +74,27 @@ func TestRefusalThatIsSentBackHasNoDraft(t *testing.T) {
 	says(t, p.page(hoanKiem, "ron", "/cases/"+number), "!for signing")
 	p.do(number, "ron", "submit", input{"tax_reply": engine.OnPaper})
 	says(t, p.page(hoanKiem, "phong", "/cases/"+number), "!for signing")
+}
+
+func TestSignerIsToldWhichDocumentsComeBackUnchanged(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.accepted("household-business")
+	p.do(number, "ron", "submit", input{"tax_reply": engine.OnPaper, "draft": engine.OnPaper})
+	says(t, p.page(hoanKiem, "phong", "/cases/"+number), "!since the return")
+	p.do(number, "phong", "send_back", input{"reason": "The reply is for another shop"})
+	p.do(number, "ron", "submit", input{"draft": engine.OnPaper})
+
+	const kept = "nchanged since the return: Result of the comparison with the tax office"
+	says(t, p.page(hoanKiem, "phong", "/cases/"+number), "U"+kept+".")
+	says(t, p.page(hoanKiem, "phong", "/"), "U"+kept)
+	entries := p.show(number).History
+	if last := entries[len(entries)-1]; !strings.Contains(last.Message, last.Brief.Kept) || last.Brief.Kept == "" {
+		t.Errorf("the history says %q", last.Message)
+	}
+
+	p.do(number, "phong", "send_back", input{"reason": "It still is"})
+	p.do(number, "ron", "submit", input{"tax_reply": engine.OnPaper, "draft": engine.OnPaper})
+	says(t, p.page(hoanKiem, "phong", "/cases/"+number), "!U"+kept)
 }
 
 // Any of the ward's three leaders may sign this refusal.
@@ -108,6 +129,53 @@ func TestFormPrintsTheDraftOfItsPaperAndRecordsNothing(t *testing.T) {
 	if after := p.show(number).Seq; after != before {
 		t.Errorf("the case has %d entries, want %d", after, before)
 	}
+}
+
+func TestDraftOfAnApologyNeverGivesAFalseNewDate(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.accepted("household-business")
+	query := engine.SlipQuery{Kind: view.SlipApology, Case: number, Event: "apologise"}
+	undated, err := p.in(hoanKiem).Slip(t.Context(), query)
+	if p.must(err); undated.Due != "" || undated.NewDue != "" {
+		t.Errorf("without a date, the draft promises %q and %q", undated.Due, undated.NewDue)
+	}
+
+	form := "do=apologise&draft=apology&value.reason=Slow&value.promised=2026-03-03"
+	r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "http://localhost/cases/"+number, strings.NewReader(form))
+	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	w := httptest.NewRecorder()
+	p.pages(hoanKiem, "ron").ServeHTTP(w, r)
+	says(t, w.Body.String(), `name="value.promised" type="date" aria-invalid="true"`, "!"+draftMark)
+}
+
+func TestDraftIsOnlyForThoseWhoMayReadTheCase(t *testing.T) {
+	p := newProvince(t, nil)
+	denounced := p.open("denunciation")
+	p.do(denounced, "hoa", "propose", nil)
+	p.do(denounced, "anh", engine.Exclude, input{engine.KeyOfficer: "kien", "reason": "He is a relative"})
+	refused := p.accepted("household-business")
+	p.do(refused, "ron", "propose_refusal", input{"reason": nameTaken})
+
+	decline := engine.SlipQuery{Kind: view.SlipRefusal, Case: denounced, Event: "decline"}
+	signing := engine.SlipQuery{Kind: view.SlipRefusal, Case: refused}
+	for _, tt := range []struct {
+		district, officer string
+		query             engine.SlipQuery
+		mayRead           bool
+	}{
+		{hoanKiem, "anh", decline, true},
+		{hoanKiem, "kien", decline, false},
+		{hoanKiem, "gam", decline, false},
+		{hoanKiem, "phong", signing, true},
+		{hoanKiem, "nga", signing, false},
+		{xuanHuong, "an", signing, false},
+	} {
+		slip, err := p.As(view.Identity{District: tt.district, Officer: tt.officer}).Slip(t.Context(), tt.query)
+		if (err == nil) != tt.mayRead || slip.IsDraft != tt.mayRead {
+			t.Errorf("%s gets a draft: %t, with the error %v", tt.officer, slip.IsDraft, err)
+		}
+	}
+	says(t, p.lookUpPage(refused), "!"+nameTaken, "!"+draftMark)
 }
 
 func TestEachPaperIsOfferedWhenItIsIssuedAndStaysOnTheCase(t *testing.T) {

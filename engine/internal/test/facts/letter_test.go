@@ -21,6 +21,15 @@ func TestNoticeOfASuspensionIsACompleteLetter(t *testing.T) {
 		"Lý do: The complainant is in hospital", "không đồng ý, đề nghị", "CHỦ TỊCH "+signature+"Nguyễn Đức Anh", "!KT.")
 }
 
+// The 7 working days for accepting the complaint end on 11 March, and the 30 days for deciding it on 1 April.
+func TestNoticeThatMovesTheDueDateGivesBothDates(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.open("first-complaint")
+	p.do(number, "hoa", "propose", nil)
+	p.do(number, "anh", "accept", input{"acceptance_notice": engine.OnPaper})
+	says(t, p.page(hoanKiem, "hoa", "/cases/"+number+"/notice"), "Số: ...", "11/03/2026", "01/04/2026")
+}
+
 // The 20 days from 2 March end on Sunday the 22nd, and so on Monday.
 func TestNoticeOfALimitedSuspensionGivesItsEnd(t *testing.T) {
 	p := newBorough(t)
@@ -57,4 +66,70 @@ func TestNoticeOfAnOrdinaryStepKeepsTheReasonInternal(t *testing.T) {
 	says(t, p.page("borough", "mia", "/cases/"+number+"?do=announce"), "but without this reason")
 	p.do(number, "mia", "announce", input{"reason": "A neighbour has complained"})
 	says(t, p.page("borough", "mia", "/cases/"+number+"/notice"), "public inspection begins", "!neighbour")
+}
+
+func TestPapersThatEndOrDelayACaseSayHowToReachTheDesk(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.accepted("household-business")
+	says(t, p.page(hoanKiem, "ron", "/cases/"+number+"?do=apologise"), "a day off becomes the next working day")
+	p.apologise(number)
+	p.do(number, "gam", "withdraw", nil)
+
+	const telephone = "Điện thoại của nơi tiếp nhận: 0900 000 100"
+	says(t, p.paper(number, "apology"), telephone)
+	says(t, p.paper(number, "stop_notice"), telephone, "liên hệ với Trung tâm Phục vụ")
+}
+
+func TestMessageCountsTheDocumentsThatAnOfficerDescribed(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.accepted("household-business")
+	p.do(number, "ron", "request_supplement", input{engine.KeyItems: []string{"The lease of Mr Ba"}, "reason": "Unproven"})
+	p.at("02/03 09:30")
+	says(t, p.lastMessage().Text, "- 1 giấy tờ khác; xin liên hệ", "!lease")
+}
+
+func TestLaterPapersGiveTheTimeOfReceiptThatTheReceiptGave(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.open("household-business")
+	p.do(number, "gam", "request_supplement", input{"lacks": []string{"application"}, "reason": "Not signed"})
+	p.at("03/03 10:00")
+	p.do(number, "gam", "supplied", input{"application": engine.OnPaper})
+	p.apologise(number)
+
+	for _, kind := range []string{"receipt", "apology"} {
+		says(t, p.page(hoanKiem, "gam", "/cases/"+number+"/"+kind), "Thời gian nhận hồ sơ: 10 giờ 00, thứ ba ngày 03/03/2026")
+	}
+}
+
+func TestReceiptOfAVoidedCaseIsMarked(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.accepted("household-business")
+	p.do(number, "gam", engine.Void, input{"reason": "The wrong procedure"})
+	if pending := p.show(number).Pending; pending != nil {
+		p.do(number, pending.Confirmers[0].ID, engine.Confirm, nil)
+	}
+	says(t, p.page(hoanKiem, "gam", "/cases/"+number+"/receipt"), "(đã hủy vì hồ sơ nhập nhầm)")
+}
+
+func TestApologyDoesNotRepeatThatARequestWasTakenBack(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.accepted("household-business")
+	p.do(number, "ron", "request_supplement", input{"lacks": []string{"application"}, "reason": "Not signed"})
+	p.at("03/03 10:00")
+	p.do(number, "ron", engine.TakeBack, input{"reason": "It is signed"})
+	p.at("03/03 11:00")
+	says(t, p.lastMessage().Text, "bổ sung nhầm")
+
+	p.apologise(number)
+	p.at("03/03 14:00")
+	says(t, p.lastMessage().Text, "11/03", "!bổ sung nhầm")
+}
+
+func TestLogbookNotesAResultThatWasWithdrawn(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.accepted("household-business")
+	p.grant(number)
+	p.at("03/03 10:00")
+	p.do(number, "gam", "reissue", input{"reason": "The name is wrong"})
+	says(t, p.page(hoanKiem, "gam", "/register?on=2026-03-02"), "Đã thu hồi kết quả ngày 03/03/2026 để làm lại")
 }
