@@ -284,6 +284,15 @@ for (const input of document.querySelectorAll(".returned [type=file]")) {
   input.addEventListener("change", () => input.files.length && input.parentElement.querySelector("[value=file]").click());
 }
 
+// Changing a correction outdates its preview, so its button no longer records it, and must not say that it does.
+for (const button of document.querySelectorAll("button[data-preview]")) {
+  button.form.addEventListener("input", (e) => {
+    if (e.target.name === "value.reason" || e.target.type === "file") return;
+    button.form.elements.previewed.value = "";
+    button.textContent = button.dataset.preview;
+  });
+}
+
 // Lint while the user types, and move the cursor to a diagnostic when it is clicked. Without the script, a
 // button runs the linter, and the line numbers show the place.
 let lintTimer;

@@ -48,6 +48,13 @@ var slipTitles = map[view.SlipKind]i18n.Text{
 // waiting at the counter. For a receipt, the dialogue opens even without this parameter.
 const atCounterParam = "at-counter"
 
+// draftQuery asks for the draft of the slip that event would issue with the values in form.
+func draftQuery(kind view.SlipKind, ref, event string, form url.Values) engine.SlipQuery {
+	var typed engine.Command
+	forms.ReadFields(&typed, form)
+	return engine.SlipQuery{Kind: kind, Case: ref, Event: event, Input: typed.Input}
+}
+
 // ShowSlip serves a printable slip for a case. The URL path names the case and the kind of slip. The optional parameter
 // "entry" selects the journal entry that issued the slip; the default is the latest slip of that kind. The parameter
 // "draft" names a transition instead, and selects the draft of its slip, with what the user has saved in its form.
@@ -60,13 +67,11 @@ func ShowSlip(req *ui.Request) error {
 	}
 
 	seq, _ := strconv.ParseInt(req.R.URL.Query().Get("entry"), 10, 64)
-	query := engine.SlipQuery{Kind: kind, Case: ref, Entry: seq, Event: req.R.URL.Query().Get("draft")}
+	query := engine.SlipQuery{Kind: kind, Case: ref, Entry: seq}
 	var saved url.Values
-	if query.Event != "" {
-		saved, _ = forms.SavedDraft(req, ref, query.Event) // a reader who may not act on the case has no form
-		var typed engine.Command
-		forms.ReadFields(&typed, saved)
-		query.Input = typed.Input
+	if event := req.R.URL.Query().Get("draft"); event != "" {
+		saved, _ = forms.SavedDraft(req, ref, event) // a reader who may not act on the case has no form
+		query = draftQuery(kind, ref, event, saved)
 	}
 	filled, err := req.Client.Slip(req.Ctx(), query)
 	if err != nil {

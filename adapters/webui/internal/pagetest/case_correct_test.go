@@ -61,7 +61,7 @@ func TestAttachmentCorrectionIsSavedWithoutPreview(t *testing.T) {
 	p.transition(number, "an", "bring")
 	page := p.get("binh", "/cases/"+number+"/correct?field=drawing")
 	page = p.correct("binh", page, number, engine.Correct, url.Values{"paper.drawing": {"on"}, "value.reason": {"Quét nhầm"}})
-	p.expect(page, http.StatusOK, "<dt>Bản vẽ</dt><dd>Đã nhận bản giấy</dd>")
+	p.expect(page, http.StatusOK, "<dt>Bản vẽ</dt><dd>Có bản giấy</dd>")
 }
 
 // A void waits for the head, who sees why and what it does, and confirms it with one click.
@@ -240,7 +240,7 @@ func TestClerkVoidsDoubledCopyWithoutLookingUpItsOriginal(t *testing.T) {
 	b.Click("Ghi nhầm hoặc ghi hai lần")
 	b.Type("Lý do", "Bấm hai lần")
 	b.Inspect("double-request")
-	b.Submit("Gửi để xác nhận")
+	b.Submit("Xem trước")
 	b.Expect("10.000 đồng không còn tính vào tổng thu")
 	b.Submit("Gửi để xác nhận")
 

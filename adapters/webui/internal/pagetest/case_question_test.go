@@ -83,7 +83,7 @@ func TestOfficerCanSendVerificationRequestToTwoOtherWardsInBrowser(t *testing.T)
 	b.Expect("will read this as your question")
 	b.Type("Commune of a former residence", "Xã Bình")
 	b.Type("Commune of a second former residence", "Xã Cát")
-	b.Click("Received on paper")
+	b.Click("On paper")
 	b.Type("Reason", question)
 	b.Submit("Confirm")
 

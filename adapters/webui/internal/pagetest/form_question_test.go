@@ -100,6 +100,16 @@ func TestEmptyingShownValueRemovesIt(t *testing.T) {
 	}
 }
 
+func TestSavedDraftRemovesOnlyAValueThatItsFormShowed(t *testing.T) {
+	act, number := returnedPermit(t)
+	draft := url.Values{"do": {"submit"}, "draft": {"1"}, "number.floors": {""}}
+	act.post("binh", "/cases/"+number, draft) // as if the case had had no value then
+	act.expect(act.get("binh", "/cases/"+number+"?do=submit"), http.StatusOK, `value="3"`)
+
+	act.answer("binh", number, "submit", draft)
+	act.expectNone(act.get("binh", "/cases/"+number+"?do=submit"), `value="3"`)
+}
+
 func TestCorrectionRemovesOptionalValueAfterPreview(t *testing.T) {
 	act, number := returnedPermit(t)
 	address := "/cases/" + number + "/correct?do=" + engine.Correct + "&field="
