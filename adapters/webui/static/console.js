@@ -183,6 +183,10 @@ opening?.addEventListener("change", async () => {
   body.set("reload", "1");
   const updated = refresh(opening.action, { method: "POST", body }), request = pending;
   if (!(await updated) && request === pending) opening.querySelectorAll("#due, #computed").forEach((part) => part.replaceChildren()); // they may be wrong now
+  // Show a computed number in its own input too, which would otherwise look as if it had to be filled in.
+  for (const input of opening.querySelectorAll("[name^='number.']")) {
+    input.placeholder = opening.querySelector(`[data-input="${input.name}"] b`)?.textContent ?? "";
+  }
 });
 
 // One click ticks all the required documents. Without the script, the clerk ticks them one by one.

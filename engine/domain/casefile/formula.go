@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -31,6 +32,40 @@ func (c *Case) keepFee() {
 	}
 }
 
+// WithCurrentValues returns c with the computed values that a transition at now would give it, such as a penalty that
+// has grown since the last entry. The result shares memory with c, and must not be modified.
+func (c *Case) WithCurrentValues(m *procedure.Machine, zone calendar.Zone, now time.Time) *Case {
+	if len(m.Formulas) == 0 || c.Ended() {
+		return c
+	}
+	facts := Facts{Case: c, Draft: &journal.Entry{}, Instant: calendar.Later(now, c.At), Zone: zone}
+	facts.Recompute(m)
+
+	current := *c
+	current.Data = slices.Clone(c.Data)
+	for _, value := range facts.Draft.Data {
+		current.Data = withValue(current.Data, value)
+	}
+	return &current
+}
+
+// Recompute evaluates the formulas of the values that are computed already, and puts those that change into f.Draft.
+// It leaves alone a value whose formula fails or reads personal data, and a fee that is fixed or is being paid.
+func (f *Facts) Recompute(m *procedure.Machine) {
+	keepsFee := f.Case.HasFixedFee() || (f.Case.Started() && f.Draft.RecordsFee())
+	for _, formula := range m.Formulas {
+		name := formula.Field.Name
+		old := f.FieldValue(name)
+		if old == nil || !old.IsComputed() || formula.IsPersonal() || (name == procedure.FeeDue && keepsFee) {
+			continue
+		}
+		if value, err := formula.Eval(f); err == nil && value != old.Value {
+			result := journal.FieldValue{Name: name, Value: value, Source: journal.Computed}
+			f.Draft.Data = Upsert(f.Draft.Data, name, result, NameOfFieldValue)
+		}
+	}
+}
+
 // Received returns the local day of [Case.Received], as it is once f.Draft has opened the case or corrected that time.
 func (f *Facts) Received() calendar.Date {
 	arrived := f.Case.Arrived
@@ -47,17 +82,8 @@ func (f *Facts) Received() calendar.Date {
 // stopped. Days in a pause do not count. For example, if a timer was due on 16 March, the result is 0 on that day and
 // 1 on 17 March.
 func (f *Facts) DaysOver(declared string) int64 {
-	timer := f.Case.DeclaredTimer(declared)
-	if timer == nil {
-		return 0
-	}
-	due := timer.Due
-	if f.Draft != nil {
-		if change := f.Draft.TimerChange(declared, sla.Backdate); change != nil {
-			due = change.Due
-		}
-	}
-	if due.IsZero() {
+	timer := f.draftTimer(declared)
+	if timer.Due.IsZero() {
 		return 0
 	}
 
@@ -65,7 +91,7 @@ func (f *Facts) DaysOver(declared string) int64 {
 	if !timer.Active {
 		end = timer.Stopped
 	}
-	lastDay := f.Zone.DateOf(due.Add(-calendar.Tick)) // a limit that ends at 24:00 is due on the day before
+	lastDay := f.Zone.DateOf(timer.Due.Add(-calendar.Tick)) // a limit that ends at 24:00 is due on the day before
 	daysAfter := func(at time.Time) int64 { return int64(max(0, f.Zone.DateOf(at)-lastDay)) }
 
 	days := daysAfter(end)
@@ -73,4 +99,18 @@ func (f *Facts) DaysOver(declared string) int64 {
 		days -= daysAfter(calendar.Earliest(pause.To, end)) - daysAfter(calendar.Earliest(pause.From, end))
 	}
 	return days
+}
+
+// draftTimer returns a copy of the named timer, with the changes that f.Draft has so far.
+func (f *Facts) draftTimer(declared string) *sla.Timer {
+	timer := &sla.Timer{Name: declared}
+	if current := f.Case.DeclaredTimer(declared); current != nil {
+		timer = &copyTimers(nil, []sla.Timer{*current})[0]
+	}
+	for i := 0; f.Draft != nil && i < len(f.Draft.TimerChanges); i++ {
+		if change := &f.Draft.TimerChanges[i]; change.Timer == declared {
+			f.Case.ChangeTimer(timer, change, f.Draft)
+		}
+	}
+	return timer
 }

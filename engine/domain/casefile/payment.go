@@ -77,6 +77,9 @@ func (c *Case) keepPayment(snapshot *Case, reopening *journal.Entry) {
 	}
 
 	snapshot.Data = Upsert(snapshot.Data, paid.Name, *paid, NameOfFieldValue)
+	if fee := journal.FindFieldValue(c.Data, procedure.FeeDue); fee != nil && fee.Source != "" {
+		snapshot.Data = withValue(snapshot.Data, *fee) // the payment has fixed this amount, and not the snapshot's
+	}
 	snapshot.Fold.paidSeq = c.Fold.paidSeq
 	snapshot.Fold.paidAt = c.Fold.paidAt
 	snapshot.Fold.HasLaterFee = c.Fold.HasLaterFee

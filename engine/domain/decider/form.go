@@ -334,7 +334,7 @@ func (d *env) checkActorMayChoose(o *Option, now time.Time) error {
 // addNeedFields adds to o.Fields a form field for each input in o.Needs, except those that the actor may not fill in.
 func (d *env) addNeedFields(o *Option, now time.Time) {
 	for _, need := range o.Needs {
-		if d.mayFill(need.Name) && !d.hidesComputed(o, need.Name) {
+		if d.mayFill(need.Name) && !d.hidesComputed(need.Name) {
 			o.Fields = append(o.Fields, d.needField(o.Transition, need, now))
 		}
 	}
@@ -399,7 +399,7 @@ func (d *decider) addTransitionFields(option *Option, draft *journal.Entry) erro
 // already added the inputs of the transition itself.
 func (d *env) addBranchFields(option *Option, now time.Time, way route) {
 	for _, need := range currentNeeds(d.m, d.c, option.Transition, way.branch.Needs) {
-		if !d.mayFill(need.Name) || d.hidesComputed(option, need.Name) {
+		if !d.mayFill(need.Name) || d.hidesComputed(need.Name) {
 			continue
 		}
 

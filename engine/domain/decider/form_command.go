@@ -26,7 +26,8 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 	isOtherInput := func(in journal.Input) bool {
 		// The reason is not a declared field, but it is a known input that may be meant for another option.
 		isDeclared := in.Name == procedure.NeedReason || f.m.Field(in.Name) != nil
-		return isDeclared && !trans.AcceptsInput(in.Name)
+		isFeeReason := in.Name == procedure.NeedReason && mayReplaceFee(f.m, trans)
+		return isDeclared && !isFeeReason && !trans.AcceptsInput(in.Name)
 	}
 	isOtherDocument := func(doc journal.Document) bool {
 		if option.Event == journal.EventErase { // its documents name what to erase

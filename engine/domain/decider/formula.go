@@ -51,11 +51,26 @@ func (d *env) compute(e *journal.Entry, on occasion, instant time.Time) (refused
 // refuses the case's next transition.
 func (d *env) computeDelivered(e *journal.Entry) { _ = d.compute(e, atDelivery, e.At) }
 
+// followTimers computes the values in e again once its timer changes are known. For example, a period that e starts from
+// a past date may be over already.
+func (d *env) followTimers(e *journal.Entry) {
+	takesValues := e.Kind == journal.Opened || e.Kind == journal.Moved || e.Kind == journal.Stayed ||
+		e.Kind == journal.Corrected || e.Kind == journal.ReceivedEarlier
+	if len(d.m.Formulas) == 0 || len(e.TimerChanges) == 0 || !takesValues || e.OpensSuccessor() {
+		return
+	}
+	facts := casefile.Facts{Case: d.c, Draft: e, Instant: e.EffectiveAt(), Zone: d.cal.Zone()}
+	facts.Recompute(d.m)
+}
+
 // computeField updates the field of formula in facts.Draft.
 func (d *env) computeField(formula *procedure.Formula, facts *casefile.Facts, on occasion) error {
 	e, name := facts.Draft, formula.Field.Name
 	given := journal.FindFieldValue(e.Data, name)
-	isDue := d.isDue(formula, e, on) && !(name == procedure.FeeDue && d.c.HasFixedFee())
+	isDue := d.isDue(formula, e, on)
+	if name == procedure.FeeDue && d.c.HasFixedFee() {
+		isDue = given == nil && on == atCorrection && d.paysComputedFee(formula, facts)
+	}
 	if (given == nil && !isDue) || (given != nil && on == atDelivery) {
 		return nil
 	}
@@ -93,6 +108,16 @@ func (d *env) isDue(formula *procedure.Formula, e *journal.Entry, on occasion) b
 	return !d.c.Started() || (isTransition && !formula.IsPersonal()) ||
 		(e.Kind == journal.ReceivedEarlier && formula.ReadsReceipt()) ||
 		slices.ContainsFunc(e.Data, func(v journal.FieldValue) bool { return formula.Reads(v.Name) })
+}
+
+// paysComputedFee reports whether facts.Draft corrects the amount paid to what the fee's formula gives, as after a refund
+// for a mistyped input. The fee then changes with it, unless an officer has replaced it.
+func (d *env) paysComputedFee(formula *procedure.Formula, facts *casefile.Facts) bool {
+	if !facts.Draft.RecordsFee() || !d.c.IsComputed(procedure.FeeDue) {
+		return false
+	}
+	fee, err := formula.Eval(facts)
+	return err == nil && fee == facts.Value(procedure.FeePaid)
 }
 
 // putComputed replaces whatever e has for the field with result, but leaves result out if the case has it already or
@@ -194,7 +219,13 @@ func (d *env) replaceFee(e *journal.Entry, field *procedure.Field, given *journa
 	return nil
 }
 
-// previewInput validates the input of a transition's form, copies it into draft, and sets option.Computed.
+// mayReplaceFee reports whether trans takes a value for a fee that has a formula. It then accepts a reason too.
+func mayReplaceFee(m *procedure.Machine, trans *procedure.Transition) bool {
+	return m.Formula(procedure.FeeDue) != nil && trans.AcceptsInput(procedure.FeeDue)
+}
+
+// previewInput validates the input of a transition's form, copies it into draft, and sets option.Computed. It adds a
+// field for the reason if the input replaces the fee.
 func (d *env) previewInput(option *Option, draft *journal.Entry) error {
 	if err := d.checkInput(draft, option.Transition); err != nil || len(d.m.Formulas) == 0 {
 		return err
@@ -208,19 +239,27 @@ func (d *env) previewInput(option *Option, draft *journal.Entry) error {
 			option.Computed = append(option.Computed, value)
 		}
 	}
+
+	fee := journal.FindFieldValue(draft.Data, procedure.FeeDue)
+	needsReason := fee != nil && !fee.IsComputed() && (fee.Source == journal.Replaced || err != nil)
+	if needsReason && !slices.ContainsFunc(option.Fields, func(f Field) bool { return f.kind == reasonField }) {
+		field := d.needField(option.Transition, procedure.Need{Name: procedure.NeedReason}, draft.At)
+		field.Need = Conditional // the actor can leave the fee empty instead
+		option.Fields = append(option.Fields, field)
+	}
 	return err
 }
 
-// hidesComputed reports whether the form of o leaves out the named input, because its formula has given it a value.
-func (d *env) hidesComputed(o *Option, name string) bool {
-	mayReplace := name == procedure.FeeDue && procedure.HasNeed(o.Needs, procedure.NeedReason)
-	return d.m.Formula(name) != nil && d.c.IsComputed(name) && !mayReplace
+// hidesComputed reports whether a form leaves out the named input, because its formula has given it a value that
+// nobody may replace.
+func (d *env) hidesComputed(name string) bool {
+	return d.m.Formula(name) != nil && d.c.IsComputed(name) && name != procedure.FeeDue
 }
 
 func (d *env) refuseTyped(field *procedure.Field) error {
 	reason := i18n.T("“%s” is computed from the case's other values; leave it empty", field.Title)
-	if field.Name == procedure.FeeDue {
-		reason = i18n.T("“%s” is computed from the case's other values; leave it empty. To charge another amount, an officer must correct it and give a reason", field.Title)
+	if field.Name == procedure.FeeDue && journal.IsOfficer(d.cmd.Actor) {
+		reason = i18n.T("“%s” is computed from the case's other values; leave it empty, or give a reason for charging another amount", field.Title)
 	}
 	return withFieldError(d.refuse(casefile.CodeNeeds, reason, field.Name), field.Name, casefile.Invalid)
 }

@@ -75,7 +75,7 @@ func (c *compiler) checkApplicantsNeeds(transition *Transition, path string, nee
 // also follows the value into any child cases that receive it.
 func (c *compiler) affectsLimit(field *Field) bool {
 	if field.Personal { // a time limit can read personal data only through a formula
-		return c.m.feeds(field.Name, c.m.limitReads)
+		return c.m.feeds(field.Name, c.m.limitReadsItself)
 	}
 	return c.m.limitReads(field.Name) || c.inDescendant(field.Name, (*Child).passedAs, (*Machine).limitReads)
 }
@@ -194,9 +194,11 @@ func (m *Machine) asksApplicantFor(field string) bool {
 // Only direct reads count. For example, a field may name a district, and a limit may be longer if that district is
 // remote. Such a limit does not count as reading the field.
 func (m *Machine) limitReads(field string) bool {
-	if m.feeds(field, m.limitReads) {
-		return true
-	}
+	return m.limitReadsItself(field) || m.feeds(field, m.limitReadsItself)
+}
+
+// limitReadsItself is limitReads without the fields that are computed from field.
+func (m *Machine) limitReadsItself(field string) bool {
 	if slices.ContainsFunc(m.Timers, func(timer *Timer) bool { return timer.Within.reads(field) }) {
 		return true
 	}

@@ -1,6 +1,7 @@
 package procedure
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -8,7 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// This file compiles the formulas of computed fields, and reports what is wrong with them (C84 to C86).
+// This file compiles the formulas of computed fields, and reports what is wrong with them (C84 to C87).
 
 // computedTypes lists the types that a computed field may have.
 var computedTypes = []Type{Integer, Money, Decimal, Boolean, Enum, Date}
@@ -42,6 +43,7 @@ func (c *compiler) buildFormulas() {
 	if len(waiting) > 0 {
 		cycle := cycleAmong(waiting)
 		c.addError("C85", formulaPath(cycle[0]), strings.Join(cycle, " → "))
+		c.m.Formulas = append(c.m.Formulas, waiting...) // so that their fields are not also reported as unused
 	}
 }
 
@@ -97,10 +99,10 @@ func (gc *guardCheck) checkResult(e ast.Expr) {
 
 	for _, arm := range armsOf(e) {
 		source := gc.fieldRead(arm)
-		isSubset := source != nil && source.Type == Enum && !slices.ContainsFunc(source.Values, func(v string) bool {
-			return !slices.Contains(field.Values, v)
-		})
-		if arm.Kind() != ast.LiteralKind && !isSubset {
+		isForeign := func(value string) bool { return !slices.Contains(field.Values, value) }
+		// A copy of a personal field would outlive its erasure.
+		mayCopy := source != nil && source.Type == Enum && !source.Personal && !slices.ContainsFunc(source.Values, isForeign)
+		if arm.Kind() != ast.LiteralKind && !mayCopy {
 			gc.addError("C84 enum")
 		}
 		gc.checkLiterals([]ast.Expr{arm}, field)
@@ -121,6 +123,28 @@ func (c *compiler) checkFormulas() {
 		}
 		if formula.IsPersonal() {
 			c.checkPersonalFormula(formula)
+		}
+	}
+	c.checkFeeAgrees()
+}
+
+// amountInFee matches an amount with its currency, as in "2.000 đồng/trang" or "2,000 VND a page".
+var amountInFee = regexp.MustCompile(`\b(\d[\d.,]*) ?(?:đ|VN[DĐ])`)
+
+// checkFeeAgrees reports warning C87 if the fee is computed, but its description has an amount that no formula has.
+// That happens when a province edits the file of a national procedure, and changes only the description.
+func (c *compiler) checkFeeAgrees() {
+	if c.m.Formula(FeeDue) == nil {
+		return
+	}
+	var numbers []string
+	for _, formula := range c.m.Formulas {
+		numbers = append(numbers, strings.FieldsFunc(formula.Field.Computed, func(r rune) bool { return r < '0' || r > '9' })...)
+	}
+	for _, match := range amountInFee.FindAllStringSubmatch(c.m.Fee.VI+"; "+c.m.Fee.EN, -1) {
+		if !slices.Contains(numbers, strings.NewReplacer(".", "", ",", "").Replace(match[1])) {
+			c.warn("C87", "fee", match[1])
+			return
 		}
 	}
 }

@@ -2,6 +2,7 @@ package procedure
 
 import (
 	"slices"
+	"strings"
 
 	"cel.dev/cel-go/common/types"
 	"cel.dev/cel-go/common/types/ref"
@@ -37,6 +38,11 @@ func (f *Formula) Reads(field string) bool { return f.expression.Reads(field) }
 
 // ReadsReceipt reports whether the formula itself reads the day of receipt.
 func (f *Formula) ReadsReceipt() bool { return f.expression.mentions("received") }
+
+// ReadsTimer reports whether the formula itself reads the named timer.
+func (f *Formula) ReadsTimer(timer string) bool {
+	return strings.Contains(f.expression.Source, "clocks."+timer+".")
+}
 
 // Equal reports whether f and other compute a value in the same way. Either may be nil.
 func (f *Formula) Equal(other *Formula) bool {
@@ -81,7 +87,7 @@ func (f *Formula) textOf(result ref.Val) string {
 	return "0"
 }
 
-// feeds reports whether the named field is an input of a computed field for which isUsed returns true.
+// feeds reports whether the named field is an input, directly or not, of a computed field for which isUsed returns true.
 func (m *Machine) feeds(field string, isUsed func(computed string) bool) bool {
 	return slices.ContainsFunc(m.Formulas, func(f *Formula) bool { return f.Reads(field) && isUsed(f.Field.Name) })
 }

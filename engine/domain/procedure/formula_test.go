@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
@@ -95,6 +96,12 @@ func TestFormulaIsExactAndRoundsOnce(t *testing.T) {
 		{Integer, "years(data.day, '2026-02-27')", "day=2008-02-29", "17"},
 		{Integer, "years(data.day, '2026-02-28')", "day=2008-02-29", "18"},
 		{Integer, "years(data.day, '2028-02-28')", "day=2008-02-29", "19"},
+		{Integer, "months(data.day, '2026-02-27')", "day=2025-12-31", "1"},
+		{Integer, "months(data.day, '2026-02-28')", "day=2025-12-31", "2"},
+		{Integer, "months('2027-02-10', add_days(data.day, -1)) + 1", "day=2027-03-10", "1"},
+		{Integer, "months('2027-02-10', add_days(data.day, -1)) + 1", "day=2027-03-11", "2"},
+		{Date, "add_days(data.day, data.pages / 2)", "day=2026-02-27 pages=9", "2026-03-03"},
+		{Date, "add_days(received, data.pages)", "pages=4294967296", "overflow"},
 		{Money, "has(data.area) ? data.area : 7", "", "7"},
 		{Money, "data.pages * data.area", "pages=2", "unknown_fact"},
 		{Money, "1 / data.area", "area=0", "division_by_zero"},
@@ -160,6 +167,13 @@ func TestLinterFindsFaultsOfFormulas(t *testing.T) {
 		{Integer, "days(data.note, received)", unchanged, "C18 formula"},
 		{Date, "data.note", unchanged, "C18 formula"},
 		{Integer, "days('2026-02-30', received)", unchanged, "C22"},
+		{Date, "add_days(data.note, 1)", unchanged, "C18 formula"},
+		{Money, "1e999", unchanged, "C18 formula"},
+		{Money, "round(data.area)", unchanged, "C18 function"},
+		{Enum, "data.size", func(l *licence) {
+			size := l.declare("size", Enum)
+			size.Values, size.Personal = []string{"small", "large"}, true
+		}, "C84 enum"},
 		{Money, "data.result + 1", unchanged, "C85"},
 		{Money, "data.pages", func(l *licence) { l.field("pages").Computed = "data.result" }, "C85"},
 		{Integer, "years(data.born, received)", unchanged, "C86"},
@@ -189,6 +203,37 @@ func TestLinterFindsFaultsOfFormulas(t *testing.T) {
 		}
 		if strings.Join(got, ", ") != tt.want {
 			t.Errorf("%s gives %s, want %q", tt.formula, brief(diags), tt.want)
+		}
+	}
+}
+
+func TestFormulaThatReadsItselfIsNotAlsoCalledUnused(t *testing.T) {
+	if _, diags := withResult(Money, "data.result + 1").compile(); strings.Contains(brief(diags), "data.result ") {
+		t.Errorf("got %s, want only C85 for the field", brief(diags))
+	}
+}
+
+// Following each path through these formulas would take 2⁶⁰ steps.
+func TestLongChainOfFormulasIsSearchedOnlyOnce(t *testing.T) {
+	l := withResult(Money, "data.pages")
+	last := "result"
+	for i := range 60 {
+		name := "step" + strconv.Itoa(i)
+		l.declare(name, Money).Computed = "data." + last + " + 1"
+		last = name
+	}
+	if m, diags := l.compile(); m == nil || m.Reads("pages") {
+		t.Errorf("the procedure must compile, and no rule reads the pages: %s", brief(diags))
+	}
+}
+
+func TestLinterWarnsIfDescriptionOfFeeDisagreesWithItsFormula(t *testing.T) {
+	for fee, want := range map[string]bool{"2.000 đồng/trang (Thông tư 226/2016)": false, "3.000đ/trang": true, "200 VND": true} {
+		l := withResult(Money, "data.pages * 2000")
+		l.declare(FeeDue, Money).Computed = "data.result"
+		l.Fee = i18n.Verbatim(fee)
+		if _, diags := l.compile(); strings.Contains(brief(diags), "C87") != want {
+			t.Errorf("%s gives %s, want C87: %t", fee, brief(diags), want)
 		}
 	}
 }

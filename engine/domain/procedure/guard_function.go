@@ -61,8 +61,10 @@ var functions = map[string]function{
 	"min":                   extreme(-1),
 	"max":                   extreme(1),
 
-	"days":  between(func(from, to calendar.Date) int { return int(to - from) }),
-	"years": between(fullYears),
+	"days":     between(func(from, to calendar.Date) int { return int(to - from) }),
+	"months":   between(fullMonths),
+	"years":    between(func(from, to calendar.Date) int { return fullMonths(from, to) / 12 }),
+	"add_days": {[][]*types.Type{{textType, numberType, textType}}, addDays},
 }
 
 // declareFunctions returns the options that add the functions table to a CEL environment.
@@ -175,19 +177,30 @@ func between(count func(from, to calendar.Date) int) function {
 	}}
 }
 
-// fullYears counts the anniversaries of from, up to and including to. The result is negative if to is the earlier date.
-// In a common year, the anniversary of 29 February is 28 February, as for a time limit in years.
-func fullYears(from, to calendar.Date) int {
+// fullMonths counts the whole months from one date to another. The result is negative if to is the earlier date. As for
+// a time limit, a month from 31 January ends on the last day of February.
+func fullMonths(from, to calendar.Date) int {
 	if to < from {
-		return -fullYears(to, from)
+		return -fullMonths(to, from)
 	}
 
-	firstYear, month, day := from.Civil()
-	lastOfMonth := calendar.DateOf(to.Year(), month+1, 1) - 1
-	if anniversary := min(calendar.DateOf(to.Year(), month, day), lastOfMonth); to < anniversary {
-		return to.Year() - firstYear - 1
+	firstYear, firstMonth, day := from.Civil()
+	year, month, _ := to.Civil()
+	months := (year-firstYear)*12 + int(month-firstMonth)
+	if lastOfMonth := calendar.DateOf(year, month+1, 1) - 1; to < min(calendar.DateOf(year, month, day), lastOfMonth) {
+		return months - 1
 	}
-	return to.Year() - firstYear
+	return months
+}
+
+// addDays adds a number of days, rounded down, to a date. A result outside the years 1 to 9999 is an overflow.
+func addDays(args ...ref.Val) ref.Val {
+	from, _ := calendar.ParseDate(fmt.Sprint(args[0].Value()))
+	days, ok := unary(floor).call(args[1]).(types.Int)
+	if !ok || days < types.Int(calendar.DateOf(1, 1, 1)-from) || days > types.Int(calendar.DateOf(9999, 12, 31)-from) {
+		return types.NewErr("integer overflow")
+	}
+	return types.String((from + calendar.Date(days)).String())
 }
 
 // fraction is the CEL value of a number that is not whole. Its Rat is never modified.

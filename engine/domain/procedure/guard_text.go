@@ -40,7 +40,9 @@ var comparisonFormats = map[string]i18n.Msg{
 }
 
 var spanFormats = map[string]i18n.Msg{
-	"days": "the number of days from %s to %s", "years": "the number of full years from %s to %s",
+	"days":   "the number of days from %s to %s",
+	"months": "the number of full months from %s to %s",
+	"years":  "the number of full years from %s to %s",
 }
 
 // outcomeTexts holds the word for each outcome of a child case, for use in the description of a condition.

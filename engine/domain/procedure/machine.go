@@ -351,10 +351,15 @@ func (m *Machine) HasPlace() bool {
 //   - it selects the district that gets a child case; or
 //   - it is the field [Place], and so decides which district classes (such as "remote") apply to the case.
 func (m *Machine) Reads(field string) bool {
+	return m.readsItself(field) || m.feeds(field, m.readsItself)
+}
+
+// readsItself is Reads without the fields that are computed from field.
+func (m *Machine) readsItself(field string) bool {
 	if field == Place && m.HasPlace() && len(m.Classes) > 0 {
 		return true
 	}
-	if m.Open.reads(field) || m.limitReads(field) || m.feeds(field, m.Reads) {
+	if m.Open.reads(field) || m.limitReadsItself(field) {
 		return true
 	}
 

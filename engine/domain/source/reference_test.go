@@ -65,6 +65,9 @@ func TestEachMistakeShownInLanguageReferenceTriggersItsDocumentedDiagnostic(t *t
 		if strings.Contains(item, ": a short file ") {
 			text = example(t, "The short form")
 		}
+		if strings.Contains(item, "the example of a computed fee") {
+			text = example(t, "Computed fields")
+		}
 		for _, c := range change.FindAllStringSubmatch(item, -1) {
 			if c[3] != "" {
 				c[2] += "\n    " + c[3]

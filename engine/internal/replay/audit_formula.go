@@ -10,13 +10,13 @@ import (
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
-// replacedFeeActs returns an act for each officer who set the case's fee although its formula applied.
-func (ca *caseAudit) replacedFeeActs() (acts []act) {
-	zone := ca.history.Calendar.Zone()
+// computedFeeActs returns an act for each officer who changed the case's computed fee, or who completed the case although
+// that fee is not recorded as paid.
+func (ca *caseAudit) computedFeeActs() (acts []act) {
 	for i := range ca.entries {
 		entry := &ca.entries[i]
-		fee := journal.FindFieldValue(entry.Data, procedure.FeeDue)
-		if fee == nil || fee.Source != journal.Replaced || entry.Kind.IsAnnotation() || entry.OpensSuccessor() {
+		what := ca.feeChange(entry)
+		if what.IsZero() {
 			continue
 		}
 
@@ -24,19 +24,47 @@ func (ca *caseAudit) replacedFeeActs() (acts []act) {
 		if entry.Correction != nil {
 			by = entry.Correction.By
 		}
-		amount := casefile.MoneyText(fee.Input().Text, zone)
-		what := i18n.T("the fee was set to %s", amount)
-		if old := journal.FindFieldValue(ca.history.CaseBefore(entry.Seq).Data, procedure.FeeDue); old != nil {
-			what = i18n.T("the fee was changed from %s to %s", casefile.MoneyText(old.Input().Text, zone), amount)
-		}
-
-		replaced := evidenceAct(auditview.CheckCorrection, entry, by, i18n.T("replaced a computed fee"))
-		replaced.row = ca.rowOfEntry(entry, what)
-		if k := slices.IndexFunc(acts, func(earlier act) bool { return earlier.actKey == replaced.actKey }); k >= 0 {
+		changed := evidenceAct(auditview.CheckFee, entry, by, i18n.T("replaced or lowered a computed fee"))
+		changed.row = ca.rowOfEntry(entry, what)
+		if k := slices.IndexFunc(acts, func(earlier act) bool { return earlier.actKey == changed.actKey }); k >= 0 {
 			acts[k].row.What = i18n.Join([]i18n.Text{acts[k].row.What, what}, "; ")
 			continue
 		}
-		acts = append(acts, replaced)
+		acts = append(acts, changed)
+	}
+
+	file := ca.history.Case
+	isComputed := file.IsComputed(procedure.FeeDue) && ca.history.Machine.Field(procedure.FeePaid) != nil
+	if isComputed && file.Outcome == procedure.Done && !file.Voided && file.Owed() > 0 && file.EndingSeq() > 0 {
+		ending := &ca.entries[file.EndingSeq()-1]
+		unpaid := evidenceAct(auditview.CheckFee, ending, ending.Actor, i18n.T("completed a case whose computed fee is not recorded as paid"))
+		unpaid.row = ca.rowOfEntry(ending, i18n.T("%s of the fee due is not recorded as paid", casefile.AmountText(file.Owed(), ca.history.Calendar.Zone())))
+		acts = append(acts, unpaid)
 	}
 	return acts
+}
+
+// feeChange says how an officer's entry replaced a computed fee, lowered it by a correction, or removed it together with
+// one of its inputs. It returns the zero Text for any other entry.
+func (ca *caseAudit) feeChange(entry *journal.Entry) i18n.Text {
+	fee := journal.FindFieldValue(entry.Data, procedure.FeeDue)
+	if fee == nil || !journal.IsOfficer(entry.Actor) || entry.Kind.IsAnnotation() {
+		return i18n.Text{}
+	}
+	amount := func(value *journal.FieldValue) i18n.Text {
+		return casefile.MoneyText(value.Input().Text, ca.history.Calendar.Zone())
+	}
+
+	old := journal.FindFieldValue(ca.history.CaseBefore(entry.Seq).Data, procedure.FeeDue)
+	wasComputed := old != nil && old.IsComputed()
+	isLowered := wasComputed && entry.Correction != nil && fee.Value.Int < old.Value.Int
+	switch {
+	case wasComputed && fee.IsRemoval():
+		return i18n.T("the fee of %s was removed", amount(old))
+	case old == nil && fee.Source == journal.Replaced:
+		return i18n.T("the fee was set to %s", amount(fee))
+	case fee.Source == journal.Replaced, wasComputed && !fee.IsComputed(), isLowered:
+		return i18n.T("the fee was changed from %s to %s", amount(old), amount(fee))
+	}
+	return i18n.Text{}
 }

@@ -62,7 +62,7 @@ func (ca *caseAudit) paymentAct(payment *history.Payment, change *history.Paymen
 		what = i18n.T("%v, confirmed by %v", what, author(change.ConfirmedBy))
 	}
 
-	changed := evidenceAct(auditview.CheckCorrection, change.Entry, change.By, action)
+	changed := evidenceAct(auditview.CheckPayment, change.Entry, change.By, action)
 	first, last, hasPeriod := ca.verdict.Period.Dates()
 	isInPeriod := func(at time.Time) bool { return first <= cal.DateOf(at) && cal.DateOf(at) <= last }
 	if !hasPeriod || slices.ContainsFunc(append(payment.Times(), change.Entry.At), isInPeriod) {

@@ -170,7 +170,10 @@ func recordSignature(req *ui.Request, opened engine.Result, signature url.Values
 	// Derive the command ID from the case, so that a form that is sent twice makes the transition only once.
 	cmd := engine.Command{ID: opened.Case + "/" + transition.Event, Event: transition.Event}
 	forms.ReadFields(&cmd, signature)
-	ended, err := req.Client.Do(req.Ctx(), opened.Case, cmd)
+	var ended engine.Result
+	if err = checkFeePaid(req, opened.Case, cmd, signature); err == nil {
+		ended, err = req.Client.Do(req.Ctx(), opened.Case, cmd)
+	}
 	if forms.IsRefusal(err) {
 		req.R.PostForm = url.Values{
 			"do": {transition.Event}, "from": {"/reception"}, readyAtReceiptBox: req.R.PostForm[readyAtReceiptBox],
@@ -197,6 +200,20 @@ func recordSignature(req *ui.Request, opened engine.Result, signature url.Values
 		}
 	}
 	return req.Redirect(ui.BuildURL("/reception", done))
+}
+
+// checkFeePaid returns [forms.ErrUnanswered] if cmd, which records signature in the case with the given ID, does not pay
+// the fee. It adds an empty payment to signature if there is none, so that the transition's own form asks about it.
+func checkFeePaid(req *ui.Request, id string, cmd engine.Command, signature url.Values) error {
+	name := forms.NumberPrefix + procedure.FeePaid
+	signature.Set(name, signature.Get(name))
+
+	doc, _ := req.Client.Options(req.Ctx(), id, cmd) // executing the command will report any error
+	option := ui.Deref(forms.FindOption(doc.Options, cmd.Event))
+	if field := option.Form.Field(procedure.FeePaid); option.Possible && field != nil && forms.AskAboutFee(req, field, signature) != nil {
+		return forms.ErrUnanswered
+	}
+	return nil
 }
 
 // requestReadyAtReceipt asks a head to confirm that the result of the case with the given ID was ready at the posted

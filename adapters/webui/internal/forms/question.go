@@ -1,12 +1,14 @@
 package forms
 
 import (
+	"cmp"
 	"net/url"
 	"strings"
 
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/calendar/timetext"
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -66,6 +68,22 @@ func (f *Field) doubtDate(req *ui.Request, asked *view.FormField, given url.Valu
 		kind = timetext.Deadline
 	}
 	f.Question = askAboutDate(req, kind, f.Key, typed, given)
+}
+
+// AskAboutFee returns a question if the submitted form records another total than the fee that is due, or no payment at
+// all. asked is the field for that total. The result is nil for any other field.
+func AskAboutFee(req *ui.Request, asked *view.FormField, given url.Values) *Question {
+	name := NumberPrefix + asked.Name
+	typed := cmp.Or(strings.TrimSpace(given.Get(name)), "0")
+	paid, isAmount := i18n.ParseAmount(typed, req.Lang)
+	if asked.FeeDue == "" || !given.Has(name) || !isAmount || paid == asked.FeeDue {
+		return nil
+	}
+
+	zone := req.Cal.Zone()
+	text := req.Tr("The fee is %s, but you are recording %s as paid. Is that right?",
+		casefile.MoneyText(asked.FeeDue, zone), casefile.MoneyText(paid, zone))
+	return newQuestion(text, req.Tr("Yes, that is what was paid"), asked.Name, paid, given)
 }
 
 // The answers to the question whether a document has changed since the case was sent back.

@@ -92,7 +92,7 @@ func (c *Case) FeeToPay() (amount *int64, text string) {
 		return nil, ""
 	}
 
-	owed := c.File.Owed()
+	owed := c.current().Owed()
 	return &owed, c.written(procedure.FeeDue, strconv.FormatInt(owed, 10))
 }
 

@@ -18,12 +18,12 @@ func (c *Case) Queue() view.Queue {
 	return view.Queue(record.QueueOf(c.Machine, c.File))
 }
 
-// PreviewDue returns the due date that the applicant's receipt would show if the case were opened and accepted now. It
-// lets a form show the date while it is being filled in, so the command that opens the case may be incomplete. Nothing
-// is stored.
+// PreviewOpening sets doc.ResultDue to the due date that the applicant's receipt would show if the case were opened and
+// accepted now, and completes the computed values of doc's only option. It lets a form show them while it is being
+// filled in, so the command that opens the case may be incomplete. Nothing is stored.
 //
-// PreviewDue returns nil if there would be no due date, or if the procedure would refuse the command.
-func (c *Case) PreviewDue(opening decider.Command, now time.Time) *time.Time {
+// doc.ResultDue stays nil if there would be no due date, or if the procedure would refuse the command.
+func (c *Case) PreviewOpening(doc *view.Options, opening decider.Command, now time.Time) {
 	// Skip the check for missing inputs, because the form may be incomplete. Skip the check of roles, because the
 	// preview has the same person open the case and accept it.
 	const waived = decider.WaiveNeeds | decider.WaiveBy
@@ -40,8 +40,9 @@ func (c *Case) PreviewDue(opening decider.Command, now time.Time) *time.Time {
 	opening.Event = journal.EventOpen
 	file, err := try(c.File, &opening)
 	if err != nil {
-		return nil
+		return
 	}
+	doc.Options[0].Computed = c.computedValues(file.Data) // only now do they count the timers that the opening starts
 
 	// If the opening issues no receipt, also try the transition that accepts the application and issues one, if there
 	// is any.
@@ -50,9 +51,9 @@ func (c *Case) PreviewDue(opening decider.Command, now time.Time) *time.Time {
 	if accept >= 0 && !c.Machine.Open.IssuesReceipt() {
 		file, err = try(file, &decider.Command{ID: opening.ID, Event: transitions[accept].Event, Actor: opening.Actor})
 		if err != nil {
-			return nil
+			return
 		}
 	}
 
-	return timeOrNull(file.Due().Told)
+	doc.ResultDue = timeOrNull(file.Due().Told)
 }

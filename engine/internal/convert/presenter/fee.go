@@ -8,13 +8,14 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // Fee returns the case's fee as text for display. That is the amount that the office has set for this case or, if no
 // amount is set, the procedure's general statement of its fee. Fee returns "" if there is neither.
 func (c *Case) Fee() string {
-	if due := c.Values()[procedure.FeeDue]; due != "" {
+	if due := c.textsOf(c.current().Data)[procedure.FeeDue]; due != "" {
 		return c.written(procedure.FeeDue, due)
 	}
 	return procedure.ShownFee(c.Machine, c.Definition).In(c.Lang)
@@ -26,14 +27,14 @@ func (c *Case) unpaidFee() string {
 	if c.File.TotalPaid() == 0 {
 		return c.Fee()
 	}
-	owed := c.File.Owed()
+	owed := c.current().Owed()
 	return textIf(owed > 0, c.amount(owed).Text)
 }
 
 // OutstandingFee returns the fee that the applicant may still have to pay. It returns "" once the fee is paid in full,
 // the application is refused, or the case has ended.
 func (c *Case) OutstandingFee() string {
-	isWaived := c.File.Value(procedure.FeePaid).Type == procedure.Money && c.File.Owed() == 0
+	isWaived := c.File.Value(procedure.FeePaid).Type == procedure.Money && c.current().Owed() == 0
 	if isWaived || c.File.Ended() || c.History.RefusalInForce() != nil {
 		return ""
 	}
@@ -65,7 +66,7 @@ func (c *Case) paidText() string {
 // feeHelp returns the help text of the form field that records a payment. c.History must be loaded.
 func (c *Case) feeHelp() string {
 	if c.File.TotalPaid() > 0 {
-		if owed := c.File.Owed(); owed > 0 {
+		if owed := c.current().Owed(); owed > 0 {
 			return c.tr("%s. Take the %s that is still owed, and enter the total, %s.",
 				c.paidText(), c.amount(owed).Text, c.Fee())
 		}
@@ -85,6 +86,10 @@ func (c *Case) feeNotes() (notes []string) {
 		notes = append(notes, c.tr("Fee:")+" "+paid)
 	} else if c.File.Value(procedure.FeePaid).Type == procedure.Money && len(c.History.Payments()) == 0 && !c.File.Voided {
 		notes = append(notes, c.tr("Fee:")+" "+c.amount(0).Text) // the clerk has said that nothing was taken
+	}
+	isDone := c.File.Outcome == procedure.Done && !c.File.Voided
+	if owed := c.File.Owed(); owed > 0 && isDone && c.Machine.Field(procedure.FeePaid) != nil {
+		notes = append(notes, i18n.Capitalise(c.tr("%s of the fee due is not recorded as paid", c.amount(owed).Text)))
 	}
 	for _, payment := range c.History.Payments() {
 		if payment.Amount == 0 {

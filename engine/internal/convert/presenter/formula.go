@@ -1,38 +1,64 @@
 package presenter
 
 import (
-	"slices"
-
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// computedValue prepares the value of a computed field for display.
-func (c *Case) computedValue(value journal.FieldValue) view.Value {
-	return view.Value{Name: value.Name, Title: c.title(c.Labels.Data, value.Name), Value: c.value(&value)}
+// current returns c.File with its computed values as of c.Now.
+func (c *Case) current() *casefile.Case {
+	return c.File.WithCurrentValues(c.Machine, c.Calendar().Zone(), c.Now)
 }
 
-// previewComputed adds a line to the preview of a correction for each computed value that would change, and for a fee
-// that would no longer agree with its formula. after is the case as the correction would leave it.
-func (c *Case) previewComputed(doc *view.Preview, after *casefile.Case) {
-	for _, value := range c.changedValues(after) {
-		if !value.IsComputed() {
-			continue
+// computedValues prepares those of values for display that a formula gave.
+func (c *Case) computedValues(values []journal.FieldValue) (list []view.Value) {
+	for _, value := range values {
+		if value.IsComputed() {
+			list = append(list, view.Value{Name: value.Name, Title: c.title(c.Labels.Data, value.Name), Value: c.value(&value)})
 		}
+	}
+	return list
+}
+
+// previewComputed adds a line to the preview of a correction for each computed value that would change or would be
+// left out of date. after is the case as the correction would leave it.
+func (c *Case) previewComputed(doc *view.Preview, after *casefile.Case) {
+	before := c.current()
+	after = after.WithCurrentValues(c.Machine, c.Calendar().Zone(), c.Now)
+	for _, value := range c.computedValues(after.Data) {
 		was := c.tr("value::none")
-		if old := journal.FindFieldValue(c.File.Data, value.Name); old != nil {
+		if old := journal.FindFieldValue(before.Data, value.Name); old != nil {
 			was = c.value(old)
 		}
-		doc.Effects = append(doc.Effects, newReplacement(c.title(c.Labels.Data, value.Name), was, c.value(&value)))
+		if was != value.Value {
+			doc.Effects = append(doc.Effects, newReplacement(value.Title, was, value.Value))
+		} else if timer := c.stoppedTimerOf(value.Name, after); timer != "" {
+			stays := c.tr("stays %s, because “%s” has stopped and is not counted again from the corrected date", was, c.limitTitle(timer))
+			addEffect(doc, value.Title, stays, "")
+			doc.Warnings = append(doc.Warnings, value.Title+": "+stays+".")
+		}
 	}
 
-	if difference := c.feeDifference(c.File, casefile.Facts{Case: after, Instant: after.At}); difference != "" {
+	if difference := c.feeDifference(before, casefile.Facts{Case: after, Instant: after.At}); difference != "" {
 		title := c.title(c.Labels.Data, procedure.FeeDue)
 		addEffect(doc, title, difference, c.tr("to charge that, correct the fee as well"))
 		doc.Warnings = append(doc.Warnings, title+": "+difference+".")
 	}
+}
+
+// stoppedTimerOf returns the name of a stopped timer that the formula of field reads, and whose date in after differs
+// from that in c.File. It returns "" if there is none.
+func (c *Case) stoppedTimerOf(field string, after *casefile.Case) string {
+	formula := c.Machine.Formula(field)
+	for timer := range after.TimersAndPeriods {
+		date := timer.Limit.Field()
+		if formula != nil && formula.ReadsTimer(timer.Name) && !timer.Active && after.Value(date) != c.File.Value(date) {
+			return timer.Name
+		}
+	}
+	return ""
 }
 
 // feeDifference says what the fee's formula would give after a correction, if the correction changes that amount but
@@ -60,12 +86,9 @@ func (c *Case) feeDifference(before *casefile.Case, after casefile.Facts) string
 		c.amount(due).Text, c.amount(is.Int).Text, c.amount(due-is.Int).Text)
 }
 
-// feeDifferenceOf is feeDifference for an entry that requests or carries out a correction of values. c.History must be
-// loaded.
+// feeDifferenceOf is feeDifference for an entry that requests or carries out a correction. c.History must be loaded.
 func (c *Case) feeDifferenceOf(e *journal.Entry) string {
-	formula := c.Machine.Formula(procedure.FeeDue)
-	isInput := func(value journal.FieldValue) bool { return formula.Reads(value.Name) }
-	if formula == nil || !slices.ContainsFunc(e.Data, isInput) {
+	if c.Machine.Formula(procedure.FeeDue) == nil {
 		return ""
 	}
 

@@ -102,9 +102,7 @@ func (c *Case) option(o *decider.Option, needs []procedure.Need) view.Option {
 		doc.Refusal = new(Refusal(o.Refusal, c.Lang))
 		doc.Refusal.Machine = c.Machine
 	}
-	for _, value := range o.Computed {
-		doc.Computed = append(doc.Computed, c.computedValue(value))
-	}
+	doc.Computed = c.computedValues(o.Computed)
 	if o.Preview != nil { // only a correction, or the decision on a requested correction, has a preview
 		doc.Preview = c.preview(o)
 	}

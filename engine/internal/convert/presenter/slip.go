@@ -48,7 +48,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 		receipt := hist.ReceiptOf(entry)
 		due, received = receipt.Due, receipt.Received
 		slip.FirstReceived = c.receivedBefore(received)
-		slip.Limit = c.limitOf(due)
+		slip.Limit = c.withLaterStage(c.limitOf(due), after)
 		slip.Documents = mapSlice(receipt.Documents, c.DocumentTitle)
 		slip.Fee = cmp.Or(c.Root, c).Fee()
 	case view.SlipSupplement:
@@ -85,6 +85,23 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 		slip.NewDue = now
 	}
 	return slip, true
+}
+
+// withLaterStage adds a remark to limit, the time limit on the receipt of file, if another limit starts when that one
+// stops. For example, a complaint is first accepted within 7 working days, and only then settled within 30 days.
+func (c *Case) withLaterStage(limit string, file *casefile.Case) string {
+	running := file.ResultTimer()
+	if limit == "" || running == nil {
+		return limit
+	}
+	first := c.Machine.Timer(running.Name)
+	for _, next := range c.Machine.Timers {
+		startsAfter := func(state string) bool { return slices.Contains(first.Stops, state) }
+		if first != nil && next != first && !c.Machine.IsPeriod(next.Name) && slices.ContainsFunc(next.Starts, startsAfter) {
+			return c.tr("%s. This limit and the date below are only the “%s”; the “%s” starts afterwards", limit, first.Title, next.Title)
+		}
+	}
+	return limit
 }
 
 // dueNow returns the date that now holds in place of the due date on a slip that e issued, or "" if there is none.
@@ -204,13 +221,13 @@ func (c *Case) signerFor(head string, e *history.Entry) string {
 }
 
 // entered returns the current values of the fields that were filled in when the case was opened, for printing on a form
-// for the applicant. It omits the applicant's name and contact details, which have their own lines on the form. It also
-// omits fields that are internal to the office.
+// for the applicant. It omits the applicant's name, contact details and fee, which have their own lines on the form. It
+// also omits fields that are internal to the office, or computed.
 func (c *Case) entered() []view.Value {
-	withOwnLine := []string{c.ApplicantField(), procedure.Address, procedure.Phone, procedure.ResultBy}
+	withOwnLine := []string{c.ApplicantField(), procedure.Address, procedure.Phone, procedure.ResultBy, procedure.FeeDue}
 	return slices.DeleteFunc(c.fields(c.Values()), func(value view.Value) bool {
 		field := c.Machine.Field(value.Name)
-		isInternal := field != nil && field.By == procedure.ByOffice
+		isInternal := field != nil && (field.By == procedure.ByOffice || field.Computed != "")
 		if isInternal || slices.Contains(withOwnLine, value.Name) {
 			return true
 		}

@@ -13,11 +13,14 @@ import (
 
 // Values returns the current values of the case's fields, keyed by field name. They are in the text format that
 // commands accept, and are not localised. A personal value is omitted if it is not in c.Private, for example because it
-// was erased or the caller may not read it.
-func (c *Case) Values() map[string]string {
+// was erased or the caller may not read it. Computed values are as the journal last stored them; see [Case.current].
+func (c *Case) Values() map[string]string { return c.textsOf(c.File.Data) }
+
+// textsOf is [Case.Values] for the given values.
+func (c *Case) textsOf(data []journal.FieldValue) map[string]string {
 	values := map[string]string{}
-	for i := range c.File.Data {
-		fieldValue := &c.File.Data[i]
+	for i := range data {
+		fieldValue := &data[i]
 		if text, isKnown := c.textOfFieldValue(fieldValue); isKnown {
 			values[fieldValue.Name] = text
 		}
@@ -25,11 +28,13 @@ func (c *Case) Values() map[string]string {
 	return values
 }
 
-// TypedValues is like [Case.Values], but gives numbers and booleans their Go types. The result is never nil.
+// TypedValues is like [Case.Values], but gives numbers and booleans their Go types, and computed values as of c.Now.
+// The result is never nil.
 func (c *Case) TypedValues() view.Values {
 	values := view.Values{}
-	for i := range c.File.Data {
-		fieldValue := &c.File.Data[i]
+	data := c.current().Data
+	for i := range data {
+		fieldValue := &data[i]
 		text, isKnown := c.textOfFieldValue(fieldValue)
 		if !isKnown {
 			continue
@@ -119,9 +124,10 @@ func (c *Case) fields(values map[string]string) []view.Value {
 // otherwise.
 func (c *Case) ListedValues() []view.ListedValue {
 	applicantField := c.ApplicantField()
-	list := make([]view.ListedValue, len(c.File.Data))
-	for i := range c.File.Data {
-		fieldValue := &c.File.Data[i]
+	data := c.current().Data
+	list := make([]view.ListedValue, len(data))
+	for i := range data {
+		fieldValue := &data[i]
 		text, isKnown := c.textOfFieldValue(fieldValue)
 		list[i] = view.ListedValue{
 			Name:        fieldValue.Name,

@@ -180,7 +180,7 @@ func TestComputedFieldCanBeTypedOnlyWhileItLacksAnInput(t *testing.T) {
 	f.want("fee_due=4000 is_late=false")
 
 	f.wantRefused("count", "is_late=true reason=Because", "“Late” is computed")
-	f.wantRefused("count", "fee_due=0", "must correct it and give a reason")
+	f.wantRefused("count", "fee_due=0", "give a reason for charging another amount")
 	f.wantRefused(engine.Correct, "each=1 reason=Because", "“Each” is computed")
 	if form := f.option("count", "").Form; form.Field("is_late") != nil || form.Field("fee_due") == nil {
 		t.Errorf("the form has %+v, want the fee and no other computed field", form)
@@ -207,6 +207,18 @@ func TestReplacedFeeStaysAndIsListedByAudit(t *testing.T) {
 		f.want("each=8000 fee_due=0")
 	}
 
+	// Removing an input must not be a quiet way round the formula.
+	openWithFormulas(c, "pages=5 copies=3").do("binh", "count", "clear=pages fee_due=0")
+	openWithFormulas(c, "pages=5 copies=3").do("binh", "count", "clear=pages")
+	openWithFormulas(c, "pages=5 copies=3").do("binh", engine.Correct, "copies=1 reason=Typo")
+	openWithFormulas(c, "pages=5 copies=3 fee_due=0 reason=Exempt").want("fee_due=0")
+	openWithFormulas(c, "pages=5 copies=3 fee_due=21000 reason=Same") // replaces nothing
+
+	short := openWithFormulas(c, "pages=5 copies=3")
+	short.do("binh", "pay", "fee_paid=20000")
+	short.do("binh", "pass", "")
+	short.do("chi", "sign", "")
+
 	verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{})
 	Must(t, err)
 	var rows []string
@@ -215,8 +227,14 @@ func TestReplacedFeeStaysAndIsListedByAudit(t *testing.T) {
 			rows = append(rows, row.What.EN)
 		}
 	}
-	if want := "the fee was changed from 21,000 VND to 0 VND"; !slices.Equal(rows, []string{want, want}) {
-		t.Errorf("the audit lists %q, want %q twice", rows, want)
+	slices.Sort(rows)
+	const changed = "the fee was changed from 21,000 VND to 0 VND"
+	want := []string{
+		"1,000 VND of the fee due is not recorded as paid", "the fee of 21,000 VND was removed", changed, changed, changed,
+		"the fee was changed from 21,000 VND to 7,000 VND", "the fee was set to 0 VND",
+	}
+	if !slices.Equal(rows, want) {
+		t.Errorf("the audit lists %q, want %q", rows, want)
 	}
 }
 
@@ -234,6 +252,12 @@ func TestCorrectionAfterPaymentKeepsFeeAndShowsDifference(t *testing.T) {
 	Must(t, err)
 	if text, _ := json.Marshal(shown.History); !strings.Contains(string(text), difference) {
 		t.Errorf("the history does not show the difference: %s", text)
+	}
+
+	for _, tt := range []struct{ paid, want string }{{"25000", "21000"}, {"28000", "28000"}} {
+		f.do("binh", engine.Correct, "reason=Typo fee_paid="+tt.paid)
+		f.do("dung", engine.Confirm, "")
+		f.want("fee_due=" + tt.want)
 	}
 }
 
@@ -261,6 +285,78 @@ func TestPenaltyIsComputedBeforeGuardsOfEachTransition(t *testing.T) {
 	if state := f.CaseOf("ward", f.id).State; state != "lapsed" {
 		t.Errorf("the case is in %s, want lapsed", state)
 	}
+}
+
+// withFine charges 2,000 for each day after the tenth since a decision was served. A decision of 2 February was due on
+// 12 February, which is 18 days before [Monday].
+const withFine = `language: 1
+procedure: permit
+version: 1
+title: Fine
+legal: {basis: [Act]}
+roles: {desk: Desk, boss: Boss}
+data:
+  name: {type: string, personal: true, title: Name}
+  served: {type: date, title: Served}
+  interest: {type: money, title: Interest, computed: 2000 * clocks.pay.days_over}
+  fee_due: {type: money, title: Total, computed: 100000 + data.interest}
+  fee_paid: {type: money, title: Paid}
+timers:
+  pay: {title: Time to pay, basis: [Act], within: 10 days from served, deadline: false}
+open: {title: Record, by: desk, needs: [name, served], issues: receipt, to: wait}
+states:
+  wait:
+    owner: desk
+    duty: Wait
+    within: 60 days
+    transitions:
+      paid: {title: Paid, by: [desk, boss], needs: [fee_paid], to: done}
+  done: {title: Done, outcome: done}
+`
+
+func TestChargeForLatenessIsRightFromOpeningToReopening(t *testing.T) {
+	c := CityRunning(t, withFine)
+	Must(t, c.Advance(t.Context(), Monday))
+	t.Cleanup(c.CheckAudit)
+
+	form, err := c.AsOfficer("ward", "binh").OpeningOptions(t.Context(), receiving("served=2026-02-02"))
+	Must(t, err)
+	if shown := form.Options[0].Computed; !slices.Contains(shown, view.Value{Name: "fee_due", Title: "Total", Value: "136,000 VND"}) {
+		t.Errorf("the form shows %+v, want a total of 136,000 VND", shown)
+	}
+	f := openWithFormulas(c, "served=2026-02-02")
+	wantStored := func(kind journal.Kind, want int64) {
+		t.Helper()
+		entries := c.Entries("ward", f.id)
+		e := entries[slices.IndexFunc(entries, func(e journal.Entry) bool { return e.Kind == kind })]
+		if fee := journal.FindFieldValue(e.Data, "fee_due"); fee == nil || fee.Value.Int != want {
+			t.Errorf("the entry %s stores the fee %+v, want %d", kind, fee, want)
+		}
+	}
+	wantStored(journal.Opened, 136000)
+
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 1)))
+	f.want("interest=38000 fee_due=138000")
+
+	f.wantPreview("served=2026-02-03", "Total: 138,000 VND → 136,000 VND")
+	f.do("binh", engine.Correct, "served=2026-02-03 reason=Typo")
+	f.do("an", engine.Confirm, "")
+	f.want("fee_due=136000")
+
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 3)))
+	if help := f.option("paid", "").Form.Field("fee_paid").Help; !strings.Contains(help, "140,000") {
+		t.Errorf("the cashier is told %q, want 140,000", help)
+	}
+	f.do("binh", "paid", "fee_paid=140000")
+	wantStored(journal.Moved, 140000)
+	f.wantPreview("served=2026-02-02", "stays 40,000 VND, because “Time to pay” has stopped")
+
+	f.do("binh", engine.Reopen, "reason=Mistake")
+	if c.CaseOf("ward", f.id).State != "wait" {
+		f.do("an", engine.Confirm, "")
+	}
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 4)))
+	f.want("fee_due=140000 fee_paid=140000")
 }
 
 func TestFormulaReadsPersonalDateThatWasEnteredEarlier(t *testing.T) {

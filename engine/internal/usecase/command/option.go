@@ -171,7 +171,7 @@ func (x executor) addOpeningPreview(
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	doc.ResultDue = empty.PreviewDue(*opening, directory.AfterLastRecord(empty.ConfigLog, sub.now))
+	empty.PreviewOpening(doc, *opening, directory.AfterLastRecord(empty.ConfigLog, sub.now))
 	return nil
 }
 
