@@ -202,7 +202,13 @@ func recordSignature(req *ui.Request, opened engine.Result, signature url.Values
 	return req.Redirect(ui.BuildURL("/reception", done))
 }
 
-// checkFeePaid returns [forms.ErrUnanswered] if cmd, which records signature in the case with the given ID, does not pay
+// errFeeInDoubt means that a new case was opened but not ended, because its payment differs from its fee.
+var errFeeInDoubt = &errs.Error{
+	Kind:    errs.ErrInvalid,
+	Message: i18n.T("the case was opened, but the hand-over is not recorded yet; check the amount paid"),
+}
+
+// checkFeePaid returns errFeeInDoubt if cmd, which records signature in the case with the given ID, does not pay
 // the fee. It adds an empty payment to signature if there is none, so that the transition's own form asks about it.
 func checkFeePaid(req *ui.Request, id string, cmd engine.Command, signature url.Values) error {
 	name := forms.NumberPrefix + procedure.FeePaid
@@ -211,7 +217,7 @@ func checkFeePaid(req *ui.Request, id string, cmd engine.Command, signature url.
 	doc, _ := req.Client.Options(req.Ctx(), id, cmd) // executing the command will report any error
 	option := ui.Deref(forms.FindOption(doc.Options, cmd.Event))
 	if field := option.Form.Field(procedure.FeePaid); option.Possible && field != nil && forms.AskAboutFee(req, field, signature) != nil {
-		return forms.ErrUnanswered
+		return errFeeInDoubt
 	}
 	return nil
 }
