@@ -65,6 +65,9 @@ func (c *Case) apologyClause(e *journal.Entry) string {
 	if c.History != nil && e.Seq <= int64(len(c.History.Entries)) {
 		m, then = c.History.After(&c.History.Entries[e.Seq-1])
 	}
+	if m == nil { // a proof's history has no rules, and no earlier states of the case
+		return ""
+	}
 
 	cal := c.ConfigLog.Calendar(e.Calendar)
 	day := finding.LastDayToApologise(cal, m, then, e.Deadline.Timer)
