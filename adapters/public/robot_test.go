@@ -1,6 +1,7 @@
 package public_test
 
 import (
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -184,6 +185,8 @@ func (r *robot) fill(form *page, attempt int) (files []file) {
 			chooseOnce(control)
 		case control.Data == "select":
 			form.enter(name, attribute(elements(control, "option")[1], "value"))
+		case kind == "date" && has(control, "aria-invalid"): // a date of birth cannot lie ahead
+			form.enter(name, now.Format(time.DateOnly))
 		case kind == "date":
 			form.enter(name, now.AddDate(0, 0, 20).Format(time.DateOnly))
 		case has(control, "inputmode"):
@@ -343,6 +346,10 @@ func (o *office) send(form view.Form, command func(input) error) {
 		}
 	}
 
+	if values["pages"] != nil { // the fee is then computed
+		delete(values, procedure.FeeDue)
+	}
+
 	err := command(values)
 	for attempt := 1; attempt < len(texts); attempt++ {
 		refused, ok := errors.AsType[*errs.RefusedError](err)
@@ -371,7 +378,8 @@ func (o *office) valueFor(field *view.FormField, attempt int) string {
 	case len(field.Choices) > 0:
 		return field.Choices[0].Value
 	case field.Format == view.DateFormat:
-		return o.now().AddDate(0, 0, 20).Format(time.DateOnly)
+		date := o.now().AddDate(0, 0, 20).Format(time.DateOnly)
+		return min(date, cmp.Or(field.Max, date))
 	case field.Format == view.DateTimeFormat:
 		return o.now().AddDate(0, 0, 3).Format(time.RFC3339)
 	case field.Type == view.TypeInteger, field.Type == view.TypeNumber:
