@@ -13,8 +13,13 @@ type Recent[K comparable, V any] struct {
 	generation int // the total weight at which a generation is full
 
 	mu         sync.Mutex
-	young, old map[K]V
+	young, old map[K]weighed[V]
 	weight     int // the total weight of young
+}
+
+type weighed[V any] struct {
+	value  V
+	weight int
 }
 
 // NewRecent returns an empty size-limited cache that does not belong to any [Group]. capacity is in the same unit as
@@ -30,34 +35,27 @@ func (c *Recent[K, V]) Get(key K) (value V, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	value, ok = c.young[key]
+	cached, ok := c.young[key]
 	if !ok {
-		value, ok = c.old[key]
+		cached, ok = c.old[key]
 	}
-	return value, ok
+	return cached.value, ok
 }
 
 // Put caches a value under a key, and may evict older values to make room. The weight is the value's size, in the unit
 // of the limit that was passed to [NewRecent].
-//
-// New values go into the "young" map. When that map is full, it replaces the "old" map, whose values are evicted. If
-// the key is already in the young map, Put replaces its value and ignores the new weight.
 func (c *Recent[K, V]) Put(key K, value V, weight int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	if _, isYoung := c.young[key]; isYoung {
-		c.young[key] = value
-		return
-	}
-
-	if c.young == nil || c.weight >= c.generation {
+	replaced, isYoung := c.young[key]
+	if !isYoung && (c.young == nil || c.weight >= c.generation) {
 		c.old = c.young
-		c.young = map[K]V{}
+		c.young = map[K]weighed[V]{}
 		c.weight = 0
 	}
-	c.young[key] = value
-	c.weight += weight
+	c.young[key] = weighed[V]{value, weight}
+	c.weight += weight - replaced.weight
 }
 
 // Delete removes the value cached for key, if any.

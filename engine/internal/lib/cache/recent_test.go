@@ -40,6 +40,17 @@ func TestRecentCacheEvictsEntriesOlderThanTwoGenerations(t *testing.T) {
 	}
 }
 
+func TestRecentCacheCountsTheWeightOfAValueThatHasGrown(t *testing.T) {
+	c := cache.NewRecent[rune, int](3)
+	c.Put('a', 0, 1)
+	c.Put('a', 0, 3) // fills the first generation
+	c.Put('b', 0, 3)
+	c.Put('c', 0, 1)
+	if got := keysIn(c); got != "bc" {
+		t.Errorf("it has %q, want %q", got, "bc")
+	}
+}
+
 func TestRecentCacheNeverReturnsOverwrittenOrDeletedValue(t *testing.T) {
 	c := cache.NewRecent[rune, int](2)
 	for value, key := range "aabaca" { // 'a' is replaced once while it is recent, and once while it is old

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/motcua/motcua/engine/internal/lib/cache"
 	"github.com/motcua/motcua/engine/internal/lib/concurrent"
 	"github.com/motcua/motcua/engine/internal/runtime/catalogue"
 	"github.com/motcua/motcua/engine/internal/runtime/clock"
@@ -91,13 +92,14 @@ func New(config Config) *Dispatcher {
 		leases:     config.Leases,
 		cases:      config.Cases,
 		wakeup:     config.Wakeup,
+		journals:   journalCache{Recent: cache.NewRecent[store.Key, Journal](journalGeneration)},
 		states:     map[string]*District{},
 	}
 }
 
 // ClearJournals empties the cache of recently delivered journals. It is needed when the database has gone back to an
 // earlier state.
-func (dp *Dispatcher) ClearJournals() { dp.journals.clear() }
+func (dp *Dispatcher) ClearJournals() { dp.journals.Clear() }
 
 // subscriptionsOf returns the subscriptions that receive a district's entries, including those that cover all
 // districts. The caller must not modify the result.

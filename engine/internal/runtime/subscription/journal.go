@@ -11,12 +11,13 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/lib/cache"
 	"github.com/motcua/motcua/engine/internal/runtime/txn"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// journalGeneration is how many journal entries each of the two maps in a [journalCache] holds. An entry takes about 3
+// journalGeneration is how many journal entries each generation of a [journalCache] holds. An entry takes about 3
 // KB, including the data computed from it, so a full cache takes about 25 MB.
 const journalGeneration = 4096
 
@@ -94,7 +95,7 @@ func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, err
 		if err != nil {
 			return Journal{}, err
 		}
-		dp.journals.put(key, journal)
+		dp.journals.Put(key, journal, len(journal.Entries))
 	}
 	journal.Entries = slices.Clip(journal.Entries) // so that an append by the caller cannot write into the cache
 
@@ -133,26 +134,19 @@ func (dp *Dispatcher) readJournalUpTo(ctx context.Context, key store.Key, last *
 
 // journalCache caches the journals of the cases whose entries were recently delivered to subscriptions. Delivering a
 // case's next entry, or the same entry to another subscription, then needs no read from the store.
-//
-// To limit its size, the cache has two generations. When young is full, it replaces old, and a new young map is
-// started.
 type journalCache struct {
-	mu         sync.Mutex
-	young, old map[store.Key]Journal
-	size       int // the number of journal entries in young
+	*cache.Recent[store.Key, Journal]
+	extending sync.Mutex // keeps two subscriptions from appending to one journal at once
 }
 
 // extend returns a case's cached journal up to and including the given entry. If that entry directly follows the cached
 // entries, extend adds it to the cache. It returns false if the cache cannot supply the journal, and the caller must
 // then read the store.
 func (c *journalCache) extend(key store.Key, last *journal.Entry) (Journal, bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	c.extending.Lock()
+	defer c.extending.Unlock()
 
-	journal, ok := c.young[key]
-	if !ok {
-		journal, ok = c.old[key]
-	}
+	journal, ok := c.Get(key)
 	cached := int64(len(journal.Entries))
 	// The cache may lack earlier entries, for example if the subscription skipped them. Seq should never be below 1,
 	// but check it to avoid a negative index.
@@ -162,7 +156,7 @@ func (c *journalCache) extend(key store.Key, last *journal.Entry) (Journal, bool
 
 	if cached == last.Seq-1 {
 		journal.Entries = append(journal.Entries, *last)
-		c.putLocked(key, journal)
+		c.Put(key, journal, len(journal.Entries))
 		return journal, true
 	}
 
@@ -173,29 +167,4 @@ func (c *journalCache) extend(key store.Key, last *journal.Entry) (Journal, bool
 	}
 	journal.Entries = journal.Entries[:last.Seq]
 	return journal, true
-}
-
-func (c *journalCache) put(k store.Key, j Journal) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.putLocked(k, j)
-}
-
-func (c *journalCache) putLocked(k store.Key, j Journal) {
-	if c.size >= journalGeneration || c.young == nil {
-		c.old = c.young
-		c.young = map[store.Key]Journal{}
-		c.size = 0
-	}
-
-	c.size += len(j.Entries) - len(c.young[k].Entries)
-	c.young[k] = j
-	delete(c.old, k)
-}
-
-func (c *journalCache) clear() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.young = nil
-	c.old = nil
 }
