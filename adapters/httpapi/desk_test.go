@@ -41,6 +41,7 @@ var deskRights = map[deskRight][]string{
 		"mine", "find", "work-log", "feed", "webhook-list", "webhook-add", "webhook-change", "webhook-remove", "webhook-retry",
 		"token-list", "token-revoke", "approval-show", "approval-give", "invitation-new",
 		"overview", "report", "report-procedure", "audit-request", "audit-latest", "case-audit",
+		"task-lease", "task-extend", "task-fail",
 	},
 }
 
