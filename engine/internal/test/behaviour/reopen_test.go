@@ -257,7 +257,8 @@ func TestLapsedCaseCanBeReopenedIfApplicantSuppliedDocumentsInTime(t *testing.T)
 	expect(c, "needs", id, reopen("2026-03-05T10:00"))
 	expect(c, "", id, reopen("2026-03-03T10:00"))
 	c.MustDo(id, engine.Confirm, "an", march(6, 10))
-	if got := EntryKinds(c.Entries("ward", id)); !strings.HasSuffix(got, "reopened lifted supplied") {
+	// Both the reminder and the expiry came after the documents.
+	if got := EntryKinds(c.Entries("ward", id)); !strings.HasSuffix(got, "reopened lifted lifted supplied") {
 		t.Fatalf("journal: %s", got)
 	}
 	wantBlame(c, id, "idle held desk")
