@@ -36,7 +36,7 @@ var (
 		"GET /demo", "POST /demo/clock",
 		"GET /history", "GET /admin", "GET /admin/district.yaml", "GET /admin/{change}", "POST /admin/{change}", "POST /admin/cancellation",
 		"GET /admin/members", "POST /admin/members", "GET /admin/members.xlsx", "POST /admin/members/slips",
-		"GET /admin/storm", "POST /admin/storm",
+		"GET /admin/storm", "POST /admin/storm", "GET /admin/absence", "POST /admin/absence",
 		"POST /admin/approval", "GET /admin/invitation", "POST /admin/invitation", "GET /admin/tokens", "POST /admin/tokens",
 		"GET /admin/webhooks", "POST /admin/webhooks",
 	}
