@@ -89,7 +89,7 @@ func errSetupLinkSpent() error {
 	return &errs.Error{
 		Kind:    errs.ErrUnauthenticated,
 		Message: i18n.T("this set-up link has been used or has expired; only the link from the server's latest start is valid"),
-		Hint:    i18n.T("if nobody has a password yet, restart motcua for a new link, or run “motcua officer invite --as OFFICER --server URL”"),
+		Hint:    i18n.T("if nobody has a password yet, restart the server, which then prints a new link"),
 	}
 }
 
