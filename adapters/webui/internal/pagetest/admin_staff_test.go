@@ -247,3 +247,15 @@ func TestNewHeadTakesOverTheWorkOfTheHead(t *testing.T) {
 		}
 	}
 }
+
+func TestPreviewOfAMoveNamesTheRoleThatTheNewUnitNeeds(t *testing.T) {
+	const address, warning = "/admin/officer?officer=ron&unit=kinh-te", "chưa có vai trò “Bộ phận Một cửa”"
+	act := newEmptyWard(t)
+	form := filledIn(act.get("ich", address), url.Values{"unit": {"trung-tam"}})
+	act.expect(act.post("ich", address, form), http.StatusOK, warning)
+
+	form.Add("roles", "one_stop")
+	page := act.post("ich", address, form)
+	act.expect(page, http.StatusOK, `name="confirm"`)
+	act.expectNone(page, warning)
+}
