@@ -217,7 +217,7 @@ func TestReceptionFormUpdatesDueDateLiveAndKeepsInputWhenInboxRefreshes(t *testi
 
 	b.Eval(`document.dispatchEvent(new Event("visibilitychange"))`)
 	await("Chờ trả kết quả 6")
-	expect(`document.querySelector("#results .row-case a").textContent`, "Owner 4")
+	expect(`document.querySelector("#results .row-case a").textContent`, "Trần Quang Tâm")
 	b.Press(" Hoa")
 	expect("document.activeElement.value", "Mai Thi Hoa")
 
@@ -227,10 +227,10 @@ func TestReceptionFormUpdatesDueDateLiveAndKeepsInputWhenInboxRefreshes(t *testi
 	await("Chờ trả kết quả 7")
 	b.Press("000")
 	expect("document.activeElement.value", "15000")
-	expect(`document.activeElement.closest("li").querySelector("a").textContent`, "Owner 4")
+	expect(`document.activeElement.closest("li").querySelector("a").textContent`, "Trần Quang Tâm")
 
 	b.Click("và 2")
-	await("Trần Quang Tâm")
+	await("Owner 5")
 	expect(`document.querySelector("[name='value.kind']:checked").value`, "addition")
 	expect(`document.querySelector("[type=file]").files[0].name`, "scan.pdf")
 }
