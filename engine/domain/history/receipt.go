@@ -74,6 +74,16 @@ func (h *History) ReplacedDue() time.Time {
 	return printed
 }
 
+// HasPromisedAfter reports whether the applicant was given a date later than due on a receipt, an apology or a notice.
+// Papers from before the last reissue of the result do not count.
+func (h *History) HasPromisedAfter(due time.Time) bool {
+	reissue := h.LastReissue()
+	return h.last(func(e *Entry) bool {
+		givesDate := e.Issues(procedure.Receipt) || e.Issues(procedure.Apology) || e.Issues(procedure.Notice)
+		return givesDate && e.Seq >= reissue && h.CaseAfter(e.Seq).Due().Told.After(due)
+	}) != nil
+}
+
 // MissedReceipt reports whether the latest receipt was issued after the applicant had left, because the case was
 // entered late and then backdated.
 func (h *History) MissedReceipt() bool {

@@ -54,6 +54,7 @@ func (c *Case) LogbookRow() view.SlipCase {
 	row.Due = dueDay(binding)
 	if promised := cmp.Or(c.Successor, c.File).Due().Told; promised.After(binding) && dueDay(promised) != row.Due {
 		row.NewDue = dueDay(promised)
+		row.IsRecounted = c.Successor == nil && !c.History.HasPromisedAfter(binding)
 	}
 
 	if c.File.Ended() {

@@ -125,11 +125,17 @@ func TestApologyDoesNotRepeatThatARequestWasTakenBack(t *testing.T) {
 	says(t, p.lastMessage().Text, "11/03", "!bổ sung nhầm")
 }
 
-func TestLogbookNotesAResultThatWasWithdrawn(t *testing.T) {
+// The result missed its due date, Thursday 5 March.
+func TestLogbookNotesAWithdrawnResultAndCallsOnlyAPromisedDatePromised(t *testing.T) {
 	p := newProvince(t, nil)
 	number := p.accepted("household-business")
+	p.at("06/03 09:00")
 	p.grant(number)
-	p.at("03/03 10:00")
+	p.at("09/03 10:00")
 	p.do(number, "gam", "reissue", input{"reason": "The name is wrong"})
-	says(t, p.page(hoanKiem, "gam", "/register?on=2026-03-02"), "Đã thu hồi kết quả ngày 03/03/2026 để làm lại")
+	const logbook = "/register?on=2026-03-02"
+	says(t, p.page(hoanKiem, "gam", logbook), "Đã thu hồi kết quả ngày 09/03/2026 để làm lại", "05/03/2026 Hạn tính lại:", "!Hẹn lại")
+
+	p.do(number, "ron", "apologise", input{"promised": "2026-03-18", "reason": "It must be printed again"})
+	says(t, p.page(hoanKiem, "gam", logbook), "05/03/2026 Hẹn lại: 18/03/2026")
 }
