@@ -245,6 +245,8 @@ func (w *walker) send(officer string, form *html.Node) response {
 			w.check(err)
 			w.attachments++
 			fmt.Fprintf(file, "%%PDF-1.4\n%d\n", w.attachments)
+		case name == "sure."+procedure.FeePaid: // the made-up payment differs from a computed fee
+			values[name] = value
 		case kind == "checkbox" && value != "true" || kind == "radio" && value == "none":
 		case kind == "radio" && value == "" && strings.HasPrefix(name, "value."): // it would remove the case's value
 		case strings.HasPrefix(name, "returned.") && value != "file": // every document gets a new file
