@@ -53,6 +53,7 @@ type Summary struct {
 	//   - "alice": an officer
 	//   - "alice?": an officer whom a supervisor has asked for an explanation
 	//   - "desk/": a unit
+	//   - "desk!": a unit, one of whose members has given an explanation that awaits review
 	//   - "?", only at the start: a supervisor has yet to confirm a correction of the case
 	AwaitsAnswerFrom string
 	// WorklistRow holds further data for lists: how to count and sort an open case in an officer's pending work or, for

@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -171,6 +172,23 @@ func AnswerEntries(h *History) (answers []*journal.Entry) {
 		answers = withAnswer(answers, h.Entries[i].Entry)
 	}
 	return answers
+}
+
+// AnsweringUnits returns the units to which the authors of [AnswerEntries] belonged when they answered, possibly with
+// duplicates. It returns nil if any author belonged to none.
+func AnsweringUnits(h *History) (units []string) {
+	for _, e := range AnswerEntries(h) {
+		before := len(units)
+		for _, unit := range h.ConfigLog.Organisation().At(e.At).Units() {
+			if unit.HasMember(cmp.Or(e.For, e.Actor)) {
+				units = append(units, unit.ID)
+			}
+		}
+		if len(units) == before {
+			return nil
+		}
+	}
+	return units
 }
 
 // withAnswer applies journal entry e to a list of officers' answers to findings. If e is an answer, it is appended. If

@@ -57,7 +57,7 @@ func (b *builder) getsFindings(org *organisation.View) bool {
 // therefore certain, but a true result must be confirmed by loading the case.
 func mayFollowUp(org *organisation.View, officer string, summary *store.Summary, now time.Time) bool {
 	// AwaitsAnswerFrom lists the units and officers that the case's findings name, separated by spaces. A unit is
-	// written with a trailing "/". Anything else is an officer, or the marker record.AwaitsHead.
+	// written with a trailing "/". Anything else is an officer, or a marker such as record.AwaitsHead.
 	var units, officers []string
 	for party := range strings.FieldsSeq(summary.AwaitsAnswerFrom) {
 		if unit, isUnit := strings.CutSuffix(party, "/"); isUnit {

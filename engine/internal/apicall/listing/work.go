@@ -48,7 +48,7 @@ func (b *builder) collectWork(ctx context.Context, district string) error {
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	work.asked, err = b.casesAwaitingAnswer(ctx, district, changed)
+	work.asked, err = b.casesAwaitingAnswer(ctx, work, district, changed)
 	if err != nil {
 		return err
 	}
@@ -228,6 +228,13 @@ func (w *workload) leads(unit string) bool {
 	return slices.ContainsFunc(w.people, func(p string) bool { return w.org.IsInCharge(p, unit, w.now) })
 }
 
+// mayReview reports whether party, an element of Summary.AwaitsAnswerFrom, marks an explanation that the officer may
+// have to review, personally or as a substitute.
+func (w *workload) mayReview(party string) bool {
+	unit, awaitsReview := strings.CutSuffix(party, record.AwaitsReview)
+	return awaitsReview && slices.ContainsFunc(w.people, func(p string) bool { return w.org.Oversees(p, unit) })
+}
+
 // confirms reports whether a correction to the case is waiting for the officer to confirm it, either personally or as a
 // substitute.
 func (w *workload) confirms(c *presenter.Case) bool {
@@ -378,13 +385,13 @@ const endedCaseLifetime = 90 * 24 * time.Hour
 // such case maps to:
 //
 //   - true if a head has asked the officer for an explanation;
-//   - false if it only awaits a head; see [record.AwaitsHead].
+//   - false if it only awaits a head; see [record.AwaitsHead] and [record.AwaitsReview].
 //
 // It uses the store's index, and omits ended cases that last changed more than endedCaseLifetime ago. changed lists the
 // cases for which the index is out of date. Such a case is included only if its journal shows that the officer owes an
 // explanation.
 func (b *builder) casesAwaitingAnswer(
-	ctx context.Context, district string, changed []uuid.UUID,
+	ctx context.Context, work *workload, district string, changed []uuid.UUID,
 ) (map[uuid.UUID]bool, error) {
 	officer := b.query.Mine
 	awaiting, err := b.Store.AwaitingAnswer(ctx, district, b.At.Add(-endedCaseLifetime))
@@ -396,7 +403,7 @@ func (b *builder) casesAwaitingAnswer(
 	for id, parties := range awaiting {
 		if slices.Contains(strings.Fields(parties), officer+record.Questioned) {
 			asked[id] = true
-		} else if strings.HasPrefix(parties, record.AwaitsHead) {
+		} else if strings.HasPrefix(parties, record.AwaitsHead) || slices.ContainsFunc(strings.Fields(parties), work.mayReview) {
 			asked[id] = false
 		}
 	}
