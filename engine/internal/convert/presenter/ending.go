@@ -35,6 +35,9 @@ func (c *Case) Ending() view.ResultSummary {
 		c.addHandOver(&doc)
 	}
 
+	if start := c.History.StepStartBefore(c.File.Seq + 1); start != nil && !c.File.Ended() {
+		doc.Kept = c.keptClause(start)
+	}
 	if c.IsReadable {
 		doc.ToSign = c.PaperToSign()
 	}
