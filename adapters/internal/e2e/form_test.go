@@ -117,6 +117,9 @@ func samples(field *procedure.Field) (values []any) {
 	case procedure.Boolean:
 		return []any{true, false}
 	case procedure.Date:
+		if field.Max == "today" { // JSON Schema has no keywords for the bounds of a date
+			return []any{"2026-01-05", "2024-02-29", "2026-02-29", "05/01/2026"}
+		}
 		return []any{"2026-12-01", "2028-02-29", "2026-02-29", "01/12/2026"}
 	case procedure.Instant:
 		return []any{"2026-12-01T08:30:00+07:00", "2026-12-01T01:30:00.5Z", "2026-12-01T25:00:00Z", "soon"}
@@ -173,6 +176,10 @@ func generate(random *rand.Rand, machine *procedure.Machine, form view.Form, upl
 	}
 	if slips() {
 		input["colour"] = "red"
+	}
+	// A fee can be typed only while its formula lacks an input. The schema does not express rules between fields.
+	if input["pages"] != nil && input["copies"] != nil {
+		delete(input, "fee_due")
 	}
 	return input
 }
