@@ -28,8 +28,7 @@ var printTitles = map[view.SlipKind]i18n.Text{
 	view.SlipTransfer:   i18n.T("Print the notice for the applicant"),
 }
 
-// paperRows lists all that can be printed for a case: any draft, the issued papers from the newest, and the control
-// sheet.
+// paperRows lists all that can be printed for a case's applicant: any draft, and then the issued papers from the newest.
 func paperRows(req *ui.Request, c *view.CaseDetail) (rows []paperRow) {
 	add := func(title string, paper *view.CasePaper, note string) {
 		rows = append(rows, paperRow{ui.DocumentLink{Title: title, URL: paperURL(c.Number, paper)}, note})
@@ -40,7 +39,6 @@ func paperRows(req *ui.Request, c *view.CaseDetail) (rows []paperRow) {
 	for i := range c.Papers {
 		add(c.Papers[i].Title, &c.Papers[i], view.FormatTime(c.Papers[i].At, c.Zone))
 	}
-	add(slipTitles[view.SlipControl].In(req.Lang), &view.CasePaper{Kind: view.SlipControl}, "")
 	return rows
 }
 

@@ -187,7 +187,7 @@ func TestEachPaperIsOfferedWhenItIsIssuedAndStaysOnTheCase(t *testing.T) {
 	p.do(refused, "phong", "sign_refusal", nil)
 	says(t, p.press("kim", refused, "seal_refusal", because), "Print the refusal")
 	says(t, p.press("gam", refused, "give_refusal", nil), "Print the refusal", "!Print the receipt",
-		"Papers to print Notice of refusal 02/03/2026 09:00 Receipt 02/03/2026 09:00 Control sheet")
+		"Papers to print Notice of refusal 02/03/2026 09:00 Receipt 02/03/2026 09:00")
 
 	lacking := p.accepted("household-business")
 	request := url.Values{"value.reason": {"Not signed"}, "lacks": {"application"}}
