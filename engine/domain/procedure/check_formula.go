@@ -129,6 +129,8 @@ func (c *compiler) checkFormulas() {
 }
 
 // amountInFee matches an amount with its currency, as in "2.000 đồng/trang" or "2,000 VND a page".
+//
+//i18n:keep vocabulary
 var amountInFee = regexp.MustCompile(`\b(\d[\d.,]*) ?(?:đ|VN[DĐ])`)
 
 // checkFeeAgrees reports warning C87 if the fee is computed, but its description has an amount that no formula has.
