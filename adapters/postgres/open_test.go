@@ -99,7 +99,7 @@ func TestOpenReturnsDistinctErrorsForMissingSchemaOtherApplicationsSchemaAndNewe
 	if err := pgtest.Exec(early, "comment on schema motcua is null"); err != nil {
 		t.Fatal(err)
 	}
-	if err := try(Config{URL: early}); !errors.Is(err, store.ErrForeign) || !strings.Contains(err.Error(), "use the release that wrote it") {
+	if err := try(Config{URL: early}); !errors.Is(err, store.ErrForeign) || !strings.Contains(err.Error(), "use that release") {
 		t.Errorf("a schema made by other steps: %v, want foreign", err)
 	}
 }
