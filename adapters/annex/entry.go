@@ -118,7 +118,7 @@ func (e *entry) readColumns() {
 
 	var besideNumbers, duties, actors, others []string
 	for column, text := range e.Cells {
-		meaning := e.heading.columns.cell(column)
+		meaning := e.heading.columns.Cell(column)
 		class, isTime := classOf(meaning)
 
 		switch {
@@ -167,7 +167,7 @@ func (e *entry) readNumber(cell string) {
 func (e *entry) columnTitle(class string) string {
 	for column, meaning := range e.columns.Cells {
 		if found, isTime := classOf(meaning); isTime && found == class {
-			return e.cell(column)
+			return e.Cell(column)
 		}
 	}
 	return ""

@@ -300,7 +300,7 @@ func (w *Worksheet) addActors(entries []*entry) (at, count int) {
 	isListed := map[string]bool{"": true} // a step without an actor needs no row
 	for _, r := range w.Rows {
 		if r.Kind == KindActor {
-			isListed[actorKey(r.cell(0))] = true
+			isListed[actorKey(r.Cell(0))] = true
 		}
 	}
 

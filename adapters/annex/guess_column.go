@@ -72,12 +72,12 @@ func (r *Row) joinSubheadings(below *Row) {
 	first := slices.IndexFunc(r.Cells, timeHeading().MatchString)
 	// Subheadings would start directly under the header cell that mentions time. That cell may be missing if the user
 	// marked the header row by hand.
-	if first < 0 || below.cell(first) == "" {
+	if first < 0 || below.Cell(first) == "" {
 		return
 	}
 	// A cell that spans several columns has its text in the first column, and leaves the others empty.
 	end := first + 1
-	for r.cell(end) == "" && below.cell(end) != "" {
+	for r.Cell(end) == "" && below.Cell(end) != "" {
 		end++
 	}
 	// A single column needs no subheadings, and a row that contains durations is a data row.
@@ -89,7 +89,7 @@ func (r *Row) joinSubheadings(below *Row) {
 	// that this is a data row.
 	for column, text := range below.Cells {
 		isSpanned := first <= column && column < end
-		if !isSpanned && text != "" && text != r.cell(column) {
+		if !isSpanned && text != "" && text != r.Cell(column) {
 			return
 		}
 	}
@@ -179,7 +179,7 @@ func (w *Worksheet) samples() map[string]*sample {
 func (s *sample) share(column int, test func(string) bool) float64 {
 	passed := 0
 	for _, r := range s.rows {
-		if text := r.cell(column); text != "" && test(text) {
+		if text := r.Cell(column); text != "" && test(text) {
 			passed++
 		}
 	}
@@ -234,10 +234,10 @@ func (s *sample) guessUnnamedTime() {
 // isUnderTimeHeading reports whether the title of column refers to a time limit. An untitled column of durations uses
 // the title to its left, because one title can span two columns.
 func (s *sample) isUnderTimeHeading(column int) bool {
-	if s.heading.cell(column) == "" && column > 0 && s.share(column, isTime) > 0.5 {
+	if s.heading.Cell(column) == "" && column > 0 && s.share(column, isTime) > 0.5 {
 		column--
 	}
-	return timeHeading().MatchString(s.heading.cell(column))
+	return timeHeading().MatchString(s.heading.Cell(column))
 }
 
 // guessTime decides which time limits a column holds, because a table can have several columns of them. Call it for
@@ -268,13 +268,13 @@ func (s *sample) guessTime(column int) {
 // shorter more often than it is longer. Rows in which either limit is zero are ignored, because zero means that no
 // separate limit applies.
 func (s *sample) hasShorterLimits(column, other int) bool {
-	otherUnit := unitOfHeading(s.heading.cell(other))
-	unit := cmp.Or(unitOfHeading(s.heading.cell(column)), otherUnit)
+	otherUnit := unitOfHeading(s.heading.Cell(other))
+	unit := cmp.Or(unitOfHeading(s.heading.Cell(column)), otherUnit)
 
 	balance := 0
 	for _, r := range s.rows {
-		minutes := readLimit(r.cell(column), unit).counted
-		otherMinutes := readLimit(r.cell(other), otherUnit).counted
+		minutes := readLimit(r.Cell(column), unit).counted
+		otherMinutes := readLimit(r.Cell(other), otherUnit).counted
 		if minutes > 0 && otherMinutes > 0 {
 			balance += cmp.Compare(minutes, otherMinutes)
 		}
@@ -322,11 +322,11 @@ func (w *Worksheet) emptyMergedCells(merged []uint32) {
 
 		for column, text := range current.Cells {
 			isMerged := merged[0]&(1<<column) != 0
-			meaning := columns.cell(column)
+			meaning := columns.Cell(column)
 			// Keep a copy of the person or the task, unless it repeats the column's title. That happens when a header
 			// cell spans down into a row of subheadings. A header row keeps all its cells, because they name the
 			// columns.
-			applies := (meaning == MeansActor || meaning == MeansDuty) && text != heading.cell(column)
+			applies := (meaning == MeansActor || meaning == MeansDuty) && text != heading.Cell(column)
 			if isMerged && !applies && current.Kind != KindHeading {
 				current.Cells[column] = ""
 			}

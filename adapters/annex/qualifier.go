@@ -162,7 +162,7 @@ func (t *table) remarks() (texts []string) {
 
 	for _, e := range t.ownRows() {
 		for column, text := range e.Cells {
-			if !e.isParagraph() && slices.Contains([]string{"", MeansNothing}, e.heading.columns.cell(column)) {
+			if !e.isParagraph() && slices.Contains([]string{"", MeansNothing}, e.heading.columns.Cell(column)) {
 				texts = append(texts, text)
 			}
 		}

@@ -143,7 +143,7 @@ func columnQuestion(heading *entry) i18n.Text {
 		if taken == "" {
 			return i18n.T("The table has two columns of time limits. Should the second column be used instead of the first?")
 		}
-		return i18n.T("The table has two columns of time limits. Should the column “%s” be used instead of “%s”?", taken, shorten(heading.cell(first), 120))
+		return i18n.T("The table has two columns of time limits. Should the column “%s” be used instead of “%s”?", taken, shorten(heading.Cell(first), 120))
 	}
 	return i18n.Text{}
 }

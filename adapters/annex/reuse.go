@@ -303,7 +303,7 @@ func (e *entry) cellsUnder(heading *entry) []string {
 	cells := make([]string, len(free))
 	for i, meaning := range e.heading.columns.Cells {
 		if column := slices.Index(free, meaning); meaning != "" && column >= 0 {
-			cells[column] = e.cell(i)
+			cells[column] = e.Cell(i)
 			free[column] = ""
 		}
 	}

@@ -102,7 +102,7 @@ func (w *Worksheet) actors() map[string]*entry {
 		if w.Rows[i].Kind != KindActor {
 			continue
 		}
-		written := w.Rows[i].cell(0)
+		written := w.Rows[i].Cell(0)
 		if key := actorKey(written); key != "" && actors[key] == nil {
 			actors[key] = &entry{Row: &w.Rows[i], index: i, actor: written, proposal: propose(written)}
 		}

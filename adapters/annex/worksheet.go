@@ -107,8 +107,8 @@ var markColumns = []string{"line", "key", "kind", "at", "owner", "decides", "iss
 // tick is the text for true in the worksheet's "decides" and "checked" columns.
 const tick = "x"
 
-// cell returns r.Cells[column], or "" if the row has too few cells.
-func (r *Row) cell(column int) string {
+// Cell returns r.Cells[column], or "" if the row has too few cells.
+func (r *Row) Cell(column int) string {
 	if column >= len(r.Cells) {
 		return ""
 	}

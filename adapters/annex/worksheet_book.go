@@ -134,7 +134,7 @@ func (w *Worksheet) columnWidth(column int) int {
 	for _, r := range w.Rows {
 		if r.Kind == KindStep {
 			steps++
-			letters += utf8.RuneCountInString(r.cell(column))
+			letters += utf8.RuneCountInString(r.Cell(column))
 		}
 	}
 
@@ -149,7 +149,7 @@ func (w *Worksheet) columnWidth(column int) int {
 // into Row.Cells.
 func (w *Worksheet) hasTimesIn(column int) bool {
 	return slices.ContainsFunc(w.Rows, func(r Row) bool {
-		_, isTime := classOf(r.cell(column))
+		_, isTime := classOf(r.Cell(column))
 		return r.Kind == KindColumns && isTime
 	})
 }

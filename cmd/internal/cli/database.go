@@ -203,7 +203,7 @@ func openError(db string, mode OpenMode, err error) error {
 	switch {
 	// Check this before ErrMissing, which it also matches. The advice differs, because motcua creates only the tables
 	// of a PostgreSQL database, and not the database itself.
-	case sqlState(err) == stateUnknownDatabase:
+	case postgres.SQLState(err) == stateUnknownDatabase:
 		return BadInput("database %q does not exist on the server; create it with createdb", name)
 	// These modes create missing tables, so the error means that the PostgreSQL role lacks the right to do so.
 	case errors.Is(err, store.ErrMissing) && (mode == Create || mode == Migrate):
@@ -230,20 +230,11 @@ func openError(db string, mode OpenMode, err error) error {
 	case errors.Is(err, postgres.ErrNotGranted):
 		return Failed(RedactError(db, err),
 			"the role motcua_app has no privileges on the tables of %q; if the database is new, run motcua migrate with the owner's URL; if it comes from a dump, restore it again with its privileges, that is, without -x or --no-privileges", name)
-	case sqlState(err) == stateInsufficientPrivilege:
+	case postgres.SQLState(err) == stateInsufficientPrivilege:
 		return Failed(RedactError(db, err),
 			`the PostgreSQL user in %q lacks privileges; ask a database administrator to run "create role motcua_app nologin" (once), and then to grant motcua_app to that user`, name)
 	}
 	return Failed(RedactError(db, err), "cannot open database %q", name)
-}
-
-// sqlState returns the PostgreSQL error code (SQLSTATE) in err, or "" if there is none.
-func sqlState(err error) string {
-	var withState interface{ SQLState() string }
-	if errors.As(err, &withState) {
-		return withState.SQLState()
-	}
-	return ""
 }
 
 // IsPostgres reports whether db is a PostgreSQL URL rather than the path of a SQLite file.

@@ -193,7 +193,7 @@ func (v *worksheetView) field(name string, rows []int, label, value string) *for
 // column in all of them. It initially shows the value from the first row.
 func (v *worksheetView) cell(rows []int, column int, label string) *forms.Input {
 	name := annexFieldCell + "." + joinRows(rows...) + "." + strconv.Itoa(column)
-	return v.textInput(name, label, cellOf(&v.rows[rows[0]], column))
+	return v.textInput(name, label, v.rows[rows[0]].Cell(column))
 }
 
 func (v *worksheetView) textInput(name, label, value string) *forms.Input {
@@ -335,8 +335,8 @@ func (v *worksheetView) meaningList(rows []int, column int) *forms.Input {
 // columnTitle returns the title of a column in an imported table. The heading parameter is the index of the table's
 // heading row, or -1 if there is none. A column without a title gets a numbered one, such as "Column 1" for column 0.
 func (v *worksheetView) columnTitle(heading, column int) string {
-	if heading >= 0 && cellOf(&v.rows[heading], column) != "" {
-		return cellOf(&v.rows[heading], column)
+	if heading >= 0 && v.rows[heading].Cell(column) != "" {
+		return v.rows[heading].Cell(column)
 	}
 	return v.tr("Column %d", column+1)
 }

@@ -297,7 +297,7 @@ func setCell(row, shown *annex.Row, columnText, value string) {
 	if err != nil {
 		return
 	}
-	if column < 0 || column >= maxAnnexColumns || value == cellOf(shown, column) {
+	if column < 0 || column >= maxAnnexColumns || value == shown.Cell(column) {
 		return
 	}
 
@@ -305,14 +305,6 @@ func setCell(row, shown *annex.Row, columnText, value string) {
 		row.Cells = append(row.Cells, "")
 	}
 	row.Cells[column] = value
-}
-
-// cellOf returns row.Cells[column], or "" if the row has no such column.
-func cellOf(row *annex.Row, column int) string {
-	if column >= len(row.Cells) {
-		return ""
-	}
-	return row.Cells[column]
 }
 
 // setKind changes the kind of worksheet row i, for example from a note to a step, and resets the settings that depended
