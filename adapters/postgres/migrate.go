@@ -32,18 +32,10 @@ const includeFunctions = "-- include functions.sql\n"
 // versionTable is where goose records applied migrations.
 const versionTable = "motcua.goose_db_version"
 
-// editionOf parses the SQL comment on the database schema, and returns the edition number, or 0 if there is none. For
-// example, "motcua, edition 16" gives 16. Editions are incompatible versions of the schema: no migration converts
-// between them, so the store accepts only its own.
-func editionOf(comment string) int64 {
-	edition, _ := strconv.ParseInt(strings.TrimPrefix(comment, "motcua, edition "), 10, 64)
-	return edition
-}
-
 // schemaVersion is the result of sqlVersion, which tells how far the database has been migrated.
 type schemaVersion struct {
 	Steps   int64  // the number of applied migrations
-	Comment string // the comment on the schema; see editionOf
+	Comment string // the comment on the schema, in which the first migration records the edition
 }
 
 // CheckVersion implements [store.Versioned]. It returns an ErrNewer if a newer release of motcua has migrated the
@@ -65,7 +57,7 @@ func isUpToDate(ctx context.Context, config Config, db *sqlx.DB) (bool, error) {
 		return false, err
 	}
 
-	if applied.Steps > 0 && editionOf(applied.Comment) != sqlstore.Edition { // the first migration records the edition
+	if applied.Steps > 0 && applied.Comment != fmt.Sprint("motcua, edition ", sqlstore.Edition) {
 		return false, store.ErrEdition
 	}
 	if err := config.migrations.CheckHistory(ctx, applied.Steps, db.SelectContext); err != nil {
