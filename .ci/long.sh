@@ -5,7 +5,7 @@
 #   ./test.sh crash       200 rounds of kill -9 on each store instead of 5 (MOTCUA_CRASH_ROUNDS)
 #   ./test.sh sim         the simulation of all features together for an hour, with new seeds instead of six fixed ones (MOTCUA_SIM_TIME)
 #   ./test.sh cities      ten simulated cities of each kind instead of one, and audits of ten cities without misconduct (MOTCUA_SIMULATE_SEEDS)
-#   ./test.sh stories     measures how well buck-passing is detected in invented cases; limits.md quotes the score
+#   ./test.sh stories     measures how well buck-passing is detected in model-labelled stories; limits.md quotes the score
 #   ./test.sh province    a browser test from an empty folder to a rollout, with 130 wards instead of 5
 #   ./test.sh nodes       many nodes on one database, with an hour of injected faults instead of one round (MOTCUA_NODES_TIME); also checks that planted bugs are found
 #   ./test.sh scripts     every command-line test script on PostgreSQL too, instead of eight
@@ -75,7 +75,7 @@ cities() {
 }
 
 stories() {
-  say "invented stories of buck-passing"
+  say "model-labelled stories of buck-passing"
   run_tests ./engine/internal/test/stories
 }
 
