@@ -5,6 +5,7 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 // StopNotice is the slip that tells an applicant who has withdrawn that processing has stopped. It is issued even if
@@ -136,6 +137,11 @@ func (h *History) HasMovedOn(e *Entry) bool {
 		isResumed := then.Suspended() && !after.Suspended()
 		return later.Seq > e.Seq && (after.State != then.State || after.Ended() || isResumed)
 	}) != nil
+}
+
+// StepStart returns the entry that began the current step, or nil. A transition that was undone began none.
+func (h *History) StepStart() *Entry {
+	return h.last(func(e *Entry) bool { return e.Starts(sla.StepTimer) })
 }
 
 // KeptDocuments returns the names of the office's documents that e submits again, unchanged since the case was sent

@@ -35,8 +35,8 @@ func (c *Case) Ending() view.ResultSummary {
 		c.addHandOver(&doc)
 	}
 
-	if start := c.History.StepStartBefore(c.File.Seq + 1); start != nil && !c.File.Ended() {
-		doc.Kept = c.keptClause(start)
+	if start := c.History.StepStart(); start != nil && !c.File.Ended() {
+		doc.Kept = c.keptClause(start.Entry)
 	}
 	if c.IsReadable {
 		doc.ToSign = c.PaperToSign()

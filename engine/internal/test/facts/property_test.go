@@ -370,3 +370,18 @@ func (w *walk) undo() bool {
 	}
 	return w.show(w.current()).Pending == nil || w.act(isEvent(engine.Confirm)) != ""
 }
+
+func TestUndoneSignatureStillShowsWhatWasSubmittedUnchanged(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.accepted("household-business")
+	p.do(number, "ron", "submit", input{"tax_reply": "on_paper"})
+	p.do(number, "phong", "send_back", input{"reason": "Check the address"})
+	p.do(number, "ron", "submit", input{})
+	p.do(number, "phong", "sign", input{})
+	p.do(number, "phong", engine.TakeBack, input{})
+
+	const want = "unchanged since the return: Result of the comparison with the tax office"
+	if got := p.show(number).ResultSummary.Kept; got != want {
+		t.Errorf("the signer reads %q, want %q", got, want)
+	}
+}
