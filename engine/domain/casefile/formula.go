@@ -66,6 +66,44 @@ func (f *Facts) Recompute(m *procedure.Machine) {
 	}
 }
 
+// personalFacts adds the values of some personal fields to the facts of a case.
+type personalFacts struct {
+	*Facts
+	personal map[string]procedure.Value
+}
+
+func (f personalFacts) Value(field string) procedure.Value {
+	if value, ok := f.personal[field]; ok {
+		return value
+	}
+	return f.Facts.Value(field)
+}
+
+// WithPersonal returns f together with the personal values that formula reads. textOf returns the text of such a value,
+// or "" if it is not known, in which case WithPersonal reports false.
+func (f *Facts) WithPersonal(
+	m *procedure.Machine, formula *procedure.Formula, textOf func(*journal.FieldValue) string,
+) (procedure.Facts, bool) {
+	if !formula.IsPersonal() {
+		return f, true
+	}
+
+	inputs := personalFacts{f, map[string]procedure.Value{}}
+	for _, name := range formula.PersonalInputs {
+		stored := f.FieldValue(name)
+		if stored == nil {
+			continue
+		}
+		text := textOf(stored)
+		value, isValid := m.Field(name).Parse(text)
+		if text == "" || !isValid {
+			return nil, false
+		}
+		inputs.personal[name] = value
+	}
+	return inputs, true
+}
+
 // Received returns the local day of [Case.Received], as it is once f.Draft has opened the case or corrected that time.
 func (f *Facts) Received() calendar.Date {
 	arrived := f.Case.Arrived

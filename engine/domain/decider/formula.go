@@ -79,6 +79,9 @@ func (d *env) computeField(formula *procedure.Formula, facts *casefile.Facts, on
 	}
 
 	result, err := d.evaluate(formula, facts)
+	if given == nil && on == atCorrection && d.wouldRevealInput(formula, e) {
+		result.Value = procedure.Value{}
+	}
 	isTyped := given != nil && on != atAutomaticTransition && e.Actor != journal.Parent
 	switch {
 	case isTyped && result.IsRemoval() && err == nil:
@@ -93,13 +96,24 @@ func (d *env) computeField(formula *procedure.Formula, facts *casefile.Facts, on
 	case result.Name == "": // the field is frozen
 	case !result.IsRemoval():
 		d.putComputed(e, result, isDue)
-	case given == nil && d.c.IsComputed(name) && on != atAutomaticTransition: // the formula has lost an input
+	case given == nil && d.c.IsComputed(name) && on != atAutomaticTransition: // there is no value to record
 		if err := d.checkRemovals(result); err != nil {
 			return err
 		}
 		d.putComputed(e, result, isDue)
 	}
 	return nil
+}
+
+// wouldRevealInput reports whether the correction e must not record the new answer of formula, because the old answer
+// was about the same personal values. If a birth was 61 days before one day of receipt and not before the previous day,
+// the two answers give its date away. An answer that the procedure's rules need is recorded all the same.
+func (d *env) wouldRevealInput(formula *procedure.Formula, e *journal.Entry) bool {
+	name := formula.Field.Name
+	isPersonalInput := func(v journal.FieldValue) bool { return slices.Contains(formula.PersonalInputs, v.Name) }
+	readsAnswer := func(f *procedure.Formula) bool { return f.Reads(name) }
+	isNeeded := d.m.Reads(name) || slices.ContainsFunc(d.m.Formulas, readsAnswer)
+	return formula.IsPersonal() && !isNeeded && !slices.ContainsFunc(e.Data, isPersonalInput)
 }
 
 // isDue reports whether the entry e calls for formula to be evaluated again.
@@ -135,7 +149,7 @@ func (d *env) evaluate(formula *procedure.Formula, facts *casefile.Facts) (journ
 	field := formula.Field
 	result := journal.FieldValue{Name: field.Name, Source: journal.Computed}
 
-	inputs, isReadable := d.withPersonalInputs(formula, facts)
+	inputs, isReadable := facts.WithPersonal(d.m, formula, d.cmd.personalText)
 	if !isReadable {
 		recorded := journal.FindFieldValue(d.cmd.Computed, field.Name)
 		if recorded == nil {
@@ -163,43 +177,9 @@ func (d *env) evaluate(formula *procedure.Formula, facts *casefile.Facts) (journ
 	return result, nil
 }
 
-// personalFacts adds the values of some personal fields to the facts of a case.
-type personalFacts struct {
-	*casefile.Facts
-	personal map[string]procedure.Value
-}
-
-func (f personalFacts) Value(field string) procedure.Value {
-	if value, ok := f.personal[field]; ok {
-		return value
-	}
-	return f.Facts.Value(field)
-}
-
-// withPersonalInputs returns facts together with the personal values that formula reads. It reports false if the case
-// has such a value, but the command does not have its text.
-func (d *env) withPersonalInputs(formula *procedure.Formula, facts *casefile.Facts) (procedure.Facts, bool) {
-	if !formula.IsPersonal() {
-		return facts, true
-	}
-
-	inputs := personalFacts{facts, map[string]procedure.Value{}}
-	for _, name := range formula.PersonalInputs {
-		stored := facts.FieldValue(name)
-		if stored == nil {
-			continue
-		}
-		value, isValid := parseValue(d.m.Field(name), d.cmd.personalText(stored.Commitment))
-		if !isValid {
-			return nil, false
-		}
-		inputs.personal[name] = value
-	}
-	return inputs, true
-}
-
-// personalText returns the personal value for which commitment stands, or "" if cmd does not have it.
-func (cmd *Command) personalText(commitment journal.Commitment) string {
+// personalText returns the text of a personal value, or "" if cmd does not have it.
+func (cmd *Command) personalText(value *journal.FieldValue) string {
+	commitment := value.Commitment
 	for i := range cmd.Inputs {
 		if in := &cmd.Inputs[i]; in.Commitment == commitment && in.Text != "" {
 			return in.Text

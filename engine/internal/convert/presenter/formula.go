@@ -1,6 +1,8 @@
 package presenter
 
 import (
+	"slices"
+
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
@@ -8,8 +10,30 @@ import (
 )
 
 // current returns c.File with its computed values as of c.Now.
-func (c *Case) current() *casefile.Case {
-	return c.File.WithCurrentValues(c.Machine, c.Calendar().Zone(), c.Now)
+func (c *Case) current() *casefile.Case { return c.withCurrentValues(c.File) }
+
+// withCurrentValues returns file with its computed values as of c.Now. They include the answers about personal data that
+// a correction has kept out of the journal, if c.Private has that data.
+func (c *Case) withCurrentValues(file *casefile.Case) *casefile.Case {
+	zone := c.Calendar().Zone()
+	file = file.WithCurrentValues(c.Machine, zone, c.Now)
+	textOf := func(v *journal.FieldValue) string { return string(c.PrivateValue(v.Name, v.Commitment)) }
+	for _, formula := range c.Machine.Formulas {
+		if !formula.IsPersonal() || journal.FindFieldValue(file.Data, formula.Field.Name) != nil {
+			continue
+		}
+		facts := &casefile.Facts{Case: file, Instant: file.At, Zone: zone}
+		inputs, isReadable := facts.WithPersonal(c.Machine, formula, textOf)
+		if !isReadable {
+			continue
+		}
+		if value, err := formula.Eval(inputs); err == nil {
+			file = new(*file)
+			answer := journal.FieldValue{Name: formula.Field.Name, Value: value, Source: journal.Computed}
+			file.Data = append(slices.Clip(file.Data), answer)
+		}
+	}
+	return file
 }
 
 // computedValues prepares those of values for display that a formula gave.
@@ -26,7 +50,7 @@ func (c *Case) computedValues(values []journal.FieldValue) (list []view.Value) {
 // left out of date. after is the case as the correction would leave it.
 func (c *Case) previewComputed(doc *view.Preview, after *casefile.Case) {
 	before := c.current()
-	after = after.WithCurrentValues(c.Machine, c.Calendar().Zone(), c.Now)
+	after = c.withCurrentValues(after)
 	for _, value := range c.computedValues(after.Data) {
 		was := c.tr("value::none")
 		if old := journal.FindFieldValue(before.Data, value.Name); old != nil {

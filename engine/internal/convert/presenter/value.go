@@ -92,8 +92,7 @@ func (c *Case) PrivateValue(name string, commitment journal.Commitment) []byte {
 func (c *Case) fields(values map[string]string) []view.Value {
 	typed, told := c.History.TypedPromise()
 	var list []view.Value
-	for i := range c.File.Data {
-		fieldValue := &c.File.Data[i]
+	for _, fieldValue := range c.current().Data {
 		value, ok := values[fieldValue.Name]
 		if !ok { // not requested, or a personal value that was erased or not loaded
 			continue

@@ -377,13 +377,39 @@ func TestFormulaReadsPersonalDateThatWasEnteredEarlier(t *testing.T) {
 	f.want("is_late=true")
 }
 
-func TestCorrectedTimeOfReceiptIsComputedWithToo(t *testing.T) {
-	f := openWithFormulas(formulaCity(t), "copies=1 born=2025-12-31")
-	f.want("is_late=true")
+// "Late on 2 March, but in time on 1 March" would give a date of birth away.
+func TestCorrectedTimeOfReceiptChangesTheAnswerButNotInTheJournal(t *testing.T) {
+	c := formulaCity(t)
+	correction := engine.Command{Event: engine.ReceivedEarlier, Input: inputOf("stated=2026-03-01T23:30 reason=Paper")}
 
-	// 1 March is the 60th day.
-	f.do("binh", engine.ReceivedEarlier, "stated=2026-03-01T23:30 reason=Paper")
-	f.want("is_late=false")
+	// 1 March is the 60th day after 31 December.
+	flipped := openWithFormulas(c, "copies=1 born=2025-12-31")
+	same := openWithFormulas(c, "copies=1 born=2025-06-01")
+	flipped.want("is_late=true")
+	preview := flipped.option(correction.Event, "stated=2026-03-01T23:30 reason=Paper").Preview.String()
+	if !strings.Contains(preview, "Late") || strings.Contains(preview, "removed") {
+		t.Errorf("the preview is %q", preview)
+	}
+
+	answers := func(f formulaCase) (all []journal.FieldValue) {
+		Must(t, ErrOf(c.AsOfficer("ward", "binh").Do(t.Context(), f.id, correction)))
+		for _, e := range c.Entries("ward", f.id) {
+			all = append(all, slices.DeleteFunc(e.Data, func(v journal.FieldValue) bool { return v.Name != "is_late" })...)
+		}
+		return all
+	}
+	if a, b := answers(flipped), answers(same); !slices.Equal(a, b) {
+		t.Errorf("the journals tell the two births apart: %+v and %+v", a, b)
+	}
+	flipped.want("is_late=false")
+	same.want("is_late=true")
+
+	flipped.do("binh", "pass", "")
+	flipped.do("chi", "sign", "")
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 3, 0)))
+	flipped.want("is_late=false")
+	flipped.do("dung", engine.Erase, "field=born reason=Asked")
+	flipped.want("born= is_late=")
 }
 
 func TestErasureFreezesResultAndLeavesNoPersonalDate(t *testing.T) {

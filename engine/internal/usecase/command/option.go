@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/decider"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/apicall"
 	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
@@ -70,11 +71,13 @@ func Options(ctx context.Context, scope snapshot.Scope, ref string, cmd Command)
 
 // asksForKnownPersonalValue reports whether the transition named event takes a personal value that the case already has.
 // The names of a document's files count as such a value. So do the values of a correction, whether event makes it or
-// it is pending.
+// it is pending, and those that a formula compares with a corrected time of receipt.
 func asksForKnownPersonalValue(subject *presenter.Case, event string) bool {
 	transition := subject.Machine.State(subject.File.State).Transition(event)
 	if transition == nil {
-		return event == journal.EventCorrect
+		isAskedAgain := event == journal.EventReceivedEarlier &&
+			slices.ContainsFunc(subject.Machine.Formulas, (*procedure.Formula).IsPersonal)
+		return event == journal.EventCorrect || isAskedAgain
 	}
 	if subject.File.Pending.ChangesContent() {
 		return true
