@@ -33,6 +33,7 @@ data:
     title: Phí phải nộp | Fee due
     computed: "min(200000, data.pages <= 2 ? data.pages * 2000 : data.pages * 1000 + 2000) * data.copies"
   signed_by: {type: string, personal: true, by: office, max: 100, title: Người đã ký chứng thực | Certified by}
+  promised: {type: date, title: Ngày hẹn lại | New date}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
   postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
@@ -47,6 +48,7 @@ timers:
 open: {title: Tiếp nhận | Receive, by: one_stop, needs: [original, copy, requester, copies, "pages?", "fee_due?"], issues: receipt, to: compare}
 everywhere:
   withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop], except: [stamp, collect, seal_refusal, collect_refusal], to: withdrawn}
+  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [collect, collect_refusal]}
 states:
   compare:
     national_status: 4

@@ -175,8 +175,17 @@ func (p *process) labelMissingApology(r *idlePeriod, due time.Time) {
 // transition for doing so.
 func (p *process) owesApology(s *procedure.State) bool {
 	return !p.apologised && slices.ContainsFunc(s.Transitions, func(trans *procedure.Transition) bool {
-		return !trans.Automatic() && slices.Contains(trans.Issues, procedure.Apology)
+		return !trans.Automatic() && slices.Contains(trans.Issues, procedure.Apology) && !p.omitsApology(trans)
 	})
+}
+
+// omitsApology reports whether trans is an apology that the simulated officers never send. None is owed in advance in
+// these procedures, which are due on the same day.
+func (p *process) omitsApology(trans *procedure.Transition) bool {
+	return trans.Event == "apologise" && slices.Contains([]string{
+		"birth-registration", "death-registration", "marriage-registration",
+		"certified-copy", "civil-status-extract", "register-copy",
+	}, p.Name)
 }
 
 // labelInactivity records that the engine should report a unit as "idle", if the unit left the simulated case untouched

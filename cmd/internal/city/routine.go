@@ -466,6 +466,9 @@ func (p *process) weight(trans *procedure.Transition, nearest string, byApplican
 	if isReissue(trans) { // a detection rule reports every reissue of a result, and routine cases must not be reported
 		return 0
 	}
+	if p.omitsApology(trans) {
+		return 0
+	}
 	if p.isUsualTransition(trans, nearest) {
 		return 100
 	}

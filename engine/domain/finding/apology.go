@@ -20,7 +20,7 @@ import (
 // the reason and a new date. It may do so only once.
 //
 // The detector reports a missing, late or repeated apology, and merges these into one finding per case. No apology is
-// required if the time limit is so short that no whole day lies between its start and its end.
+// required for a same-day limit, or if the limit is so short that no whole day lies between its start and its end.
 type missingApology struct{}
 
 // Message templates for the problems that the missingApology detector finds, such as a late case whose applicant got no
@@ -81,7 +81,9 @@ func (missingApology) findRepeated(s *search, e *history.Entry, promise *sla.Cha
 	}
 
 	isCorrectedToNoLater := e.Kind == journal.Corrected && !promise.Promised.After(timer.Promised)
-	if isCorrectedToNoLater || history.MendsTypo(e.DayCalendar, e.Entry, previous.Entry) {
+	// A same-day case that needs verification gets a longer limit, and the letter that announces it admits no delay.
+	isOtherLetter := timer.Limit.Unit == calendar.SameDay && e.Kind != journal.Corrected && e.Event != previous.Event
+	if isCorrectedToNoLater || isOtherLetter || history.MendsTypo(e.DayCalendar, e.Entry, previous.Entry) {
 		return
 	}
 
@@ -299,10 +301,11 @@ func couldApologise(e *history.Entry) bool {
 // a timer's due date must apologise in advance, by closing time on the previous working day. For a due date on Monday,
 // that is normally closing time on Friday.
 //
-// It returns the zero time if no apology is required: there is no due date, or no whole working day lies between the
-// timer's start and its due date. It also returns zero if the calendar does not cover the dates.
+// It returns the zero time if no apology is required: there is no due date, the limit is "same day", or no whole
+// working day lies between the timer's start and its due date. It also returns zero if the calendar does not cover the
+// dates.
 func apologyDeadline(cal *calendar.Calendar, timer *sla.Timer, due time.Time) time.Time {
-	if due.IsZero() {
+	if due.IsZero() || timer.Limit.Unit == calendar.SameDay {
 		return time.Time{}
 	}
 
