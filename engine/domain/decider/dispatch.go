@@ -80,8 +80,11 @@ func (d *env) resolveEvent(now time.Time) (*procedure.Transition, error) {
 		return nil, d.checkBuiltin(b, now)
 	}
 
-	// A reissue replaces a wrong result, and requires a completed case to be reopened first. Say so, because the usual
-	// refusal advises opening a new case, which would leave the wrong result in force.
+	// After the hand-over, a reissue is a correction. Say so, because the usual refusal advises opening a new case, which
+	// would leave the wrong result in force.
+	if event == procedure.ReissueEvent && d.c.ReissuingState(d.m) != nil {
+		return nil, d.refuse(casefile.CodeClosed, textAskToReissue)
+	}
 	if event == procedure.ReissueEvent && d.c.Outcome == procedure.Done {
 		return nil, d.refuse(casefile.CodeClosed, textReopenToReissue)
 	}

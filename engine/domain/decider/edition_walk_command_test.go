@@ -30,7 +30,10 @@ func (w *editionWalk) drawEvent(f *walkedCase) string {
 	switch {
 	case w.oneIn(7):
 		// A released edition draws only from the commands that it had, or its recorded walks would change.
-		isLater := func(b builtin) bool { return b.event == journal.EventLift && !w.edition.LiftsExclusions() }
+		isLater := func(b builtin) bool {
+			return (b.event == journal.EventLift && !w.edition.LiftsExclusions()) ||
+				(b.event == journal.EventReissue && !w.edition.ReissuesAfterHandOver())
+		}
 		return drawOne(w, slices.DeleteFunc(slices.Clone(builtins), isLater)...).event
 	case w.oneIn(40):
 		return drawOne(w, f.m.Events...).Name

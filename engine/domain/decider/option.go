@@ -185,7 +185,7 @@ func isUsedUp(c *casefile.Case, trans *procedure.Transition) bool {
 // hasReachedAtMost reports whether trans has been made in c as many times as the procedure allows (trans.AtMost). An
 // AtMost of 0 means that there is no maximum.
 func hasReachedAtMost(c *casefile.Case, trans *procedure.Transition) bool {
-	if trans.AtMost == 0 {
+	if trans.AtMost == 0 || mayApologiseAgain(c, trans) {
 		return false
 	}
 

@@ -98,7 +98,11 @@ func textRanOut(at time.Time) i18n.Text {
 
 var textEndingIsFinal = i18n.T("an action that ends a case cannot be undone; if it was a mistake, ask to reopen the case")
 
-var textReopenToReissue = i18n.T("the case has ended; to reissue its result, first ask to reopen the case")
+var (
+	textReopenToReissue  = i18n.T("the case has ended; to reissue its result, first ask to reopen the case")
+	textAskToReissue     = i18n.T("the result has been handed over; to reissue it, send “correction.reissue”, which a head confirms")
+	textNothingToReissue = i18n.T("this case has handed over no result that its procedure can reissue")
+)
 
 func textReopenToSupply(m *procedure.Machine, c *casefile.Case) i18n.Text {
 	return i18n.T("the case has ended: %s; if the applicant came in time, reopen the case and state when they came",

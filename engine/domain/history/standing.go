@@ -38,6 +38,11 @@ func cancels(undo, e *journal.Entry) bool {
 // Stands reports whether e still has an effect. It is false for an undone entry, and for the entry that took it back.
 func (e *Entry) Stands() bool { return !e.IsUndone && e.Kind != journal.TakenBack }
 
+// HasHandled reports whether officer has acted on the case, or been given it.
+func (h *History) HasHandled(officer string) bool {
+	return h.last(func(e *Entry) bool { return e.Actor == officer || e.Assignee.Officer == officer }) != nil
+}
+
 // Written returns the entries that are in the journal, without those that [History.FireTimers] has added.
 //
 // A nil History has none, as in the response to a command.

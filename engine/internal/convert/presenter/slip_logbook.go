@@ -70,9 +70,7 @@ func (c *Case) LogbookRow() view.SlipCase {
 		row.Notes = []string{c.tr("Refused")}
 	}
 
-	if seq := c.History.LastReissue(); seq > 0 { // otherwise the row would hide that there was a result
-		row.Notes = append(row.Notes, c.tr("A result was withdrawn on %s, to be issued again", day(c.History.Entries[seq-1].At)))
-	}
+	row.Notes = append(row.Notes, c.reissueNotes(day)...)
 	if c.File.CameByTransfer() {
 		row.Notes = append(row.Notes, c.tr("Came by transfer; first received on %s", day(c.firstReceived())))
 	}
@@ -98,6 +96,24 @@ func (c *Case) LogbookRow() view.SlipCase {
 	}
 	row.Notes = append(row.Notes, c.feeNotes()...)
 	return row
+}
+
+// reissueNotes returns the logbook's notes on withdrawn results, because its columns describe only the present one.
+func (c *Case) reissueNotes(day func(time.Time) string) (notes []string) {
+	var noted time.Time
+	for _, wrong := range c.History.WrongHandOvers {
+		given := day(wrong.At)
+		if recipient := c.PrivateValue(procedure.CollectedBy, wrong.Recipient.Commitment); len(recipient) > 0 {
+			given += " (" + string(recipient) + ")"
+		}
+		notes = append(notes, c.tr("A wrong result was handed over on %s, and withdrawn on %s", given, day(wrong.Withdrawn)))
+		noted = wrong.Withdrawn
+	}
+
+	if seq := c.History.LastReissue(); seq > 0 && !c.History.Entries[seq-1].At.Equal(noted) {
+		notes = append(notes, c.tr("A result was withdrawn on %s, to be issued again", day(c.History.Entries[seq-1].At)))
+	}
+	return notes
 }
 
 // whoStated says when and on whose word a past time was entered. e is the correction that applied that time.

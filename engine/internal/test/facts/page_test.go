@@ -253,3 +253,19 @@ func TestWorkbookSaysThatItIsBehind(t *testing.T) {
 		says(t, strings.Join(columns[0], "\n"), phrase)
 	}
 }
+
+// Ivan, the only inspector, has five working days, and the case is due on 11 March.
+func TestOnlyOfficerWhoNeverTouchedALateCaseIsNamedWithTheReasonAlsoInTheChart(t *testing.T) {
+	p, number := newTown(t)
+	p.do(number, "cleo", "validate", nil)
+	p.at("13/03 09:00")
+
+	const reason = "as the unit's only officer for this step"
+	says(t, p.page("town", "cleo", "/cases/"+number), reason)
+	if lanes := p.show(number).Timeline.Lanes; lanes[1].Title != "ivan (Inspection)" || lanes[1].Overrun == 0 {
+		t.Errorf("the lanes are %+v", lanes)
+	}
+
+	p.do(number, "ivan", engine.Claim, nil)
+	says(t, p.page("town", "cleo", "/cases/"+number), "Missed their own due date.", "!"+reason)
+}

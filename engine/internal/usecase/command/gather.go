@@ -41,7 +41,7 @@ func (x executor) prepareBuiltin(ctx context.Context, sub *submission) error {
 	case eventExtend:
 		return x.prepareExtension(ctx, sub)
 	case journal.EventReopen, journal.EventReceivedEarlier, journal.EventReadyEarlier, journal.EventConfirm,
-		journal.EventDecline:
+		journal.EventDecline, journal.EventReissue:
 		return x.prepareCorrection(ctx, sub)
 	case journal.EventVoid:
 		if err := x.findOriginal(ctx, sub); err != nil {
