@@ -2,8 +2,9 @@
 // [Committer] to write changes to cases, and a [Loader] to read cases.
 //
 // A batch consists of the requests that were queued during the previous call, so a lone caller never waits for a batch
-// to fill. A district whose calls are slow or fail gets separate batches, so that it does not delay other districts.
-// The package neither validates changes nor caches anything.
+// to fill. A commit of a few concurrent callers may wait briefly; see gather.go. A district whose calls are slow or fail
+// gets separate batches, so that it does not delay other districts. The package neither validates changes nor caches
+// anything.
 package batch
 
 import (
@@ -31,8 +32,8 @@ const slowCall = 100 * time.Millisecond
 const minBacklog = 48
 
 // batcher combines the requests of concurrent callers into single calls to the store. Q is the type of a request, and A
-// the type of its result. A batch takes the requests that are already queued and never waits for more, so batching adds
-// no delay for a lone caller.
+// the type of its result. A batch takes the requests that are already queued, so batching adds no delay for a lone
+// caller.
 //
 // Requests wait in independent queues, called lanes. If the store can serve several districts in one call, the
 // districts share one lane. A district moves to its own lane when its call is slow, or when a call that it shares with
@@ -43,6 +44,7 @@ type batcher[Q, A any] struct {
 	maxWorkers int  // maximum concurrent calls per lane
 	minBacklog int  // queue length at which a lane starts another concurrent call
 	mixes      bool // see store.Committer.MixesDistricts
+	gathers    bool // the shared lane waits for returning callers; see gather.go
 	// keys returns the keys that a request locks while its call runs. A later request with one of the same keys waits
 	// for that call. If keys is nil, requests never wait for each other.
 	keys func(*Q) []batchKey
@@ -68,6 +70,10 @@ type lane[Q, A any] struct {
 	queue      []*job[Q, A]
 	running    int  // number of calls in progress
 	isTroubled bool // the last call was slow or failed; never set on the shared lane
+	// expected is the number of jobs for which the next batch waits, until the timer patience fires.
+	expected  int
+	patience  *time.Timer
+	busyCalls int // how many calls in a row have succeeded while the lane had several callers
 }
 
 // batchKey identifies a case or a command within a district. Two requests with the same key would conflict, so they are
@@ -148,9 +154,10 @@ func (b *batcher[Q, A]) ownLane(district string) *lane[Q, A] {
 // queued and no call is running, or if the queue is long enough to justify another concurrent call. The caller must
 // hold b.mu.
 func (b *batcher[Q, A]) startWorker(lane *lane[Q, A]) {
-	if len(lane.queue) == 0 {
+	if len(lane.queue) == 0 || len(lane.queue) < lane.expected {
 		return
 	}
+	lane.stopExpecting()
 
 	isIdle := lane.running == 0
 	needsAnother := lane.running < b.maxWorkers && len(lane.queue) >= b.minBacklog
@@ -195,7 +202,9 @@ func (b *batcher[Q, A]) work(lane *lane[Q, A]) {
 	b.mu.Unlock()
 
 	slowTimer := time.AfterFunc(slowCall, func() { b.setAside(batch) })
+	began := time.Now()
 	err := b.call(ctx, batch.jobs, batch.isMixed)
+	took := time.Since(began)
 	slowTimer.Stop()
 
 	b.mu.Lock()
@@ -208,6 +217,10 @@ func (b *batcher[Q, A]) work(lane *lane[Q, A]) {
 			j.err = cmp.Or(err, j.err)
 			close(j.done)
 		}
+	}
+
+	if b.gathers && lane == &b.shared {
+		b.expectReturns(len(batch.jobs), took, !failed && !batch.isSlow)
 	}
 
 	// Districts normally share a queue, but a slow or failing district is isolated in its own. An isolated district

@@ -47,6 +47,7 @@ func newCommitter(s store.Committer, workers int, observe func([]store.Change) (
 		maxWorkers: workers,
 		minBacklog: minBacklog,
 		mixes:      s.MixesDistricts(),
+		gathers:    true,
 		keys:       changeKeys,
 		call:       c.commitBatch,
 	}
