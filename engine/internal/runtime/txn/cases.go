@@ -16,6 +16,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/internal/lib/cache"
@@ -87,6 +89,7 @@ type Cases struct {
 	reader    store.Store // see [Cases.Reader]
 	loader    *batch.Loader
 	written   *writeCache
+	numbers   *cache.Recent[numberKey, uuid.UUID] // the ids of recently written cases; see [Cases.GuessID]
 	// The cache of long journals. The temporary instances for queries share it.
 	long *longJournals
 	// The journals that a query has recently replayed, or nil outside a query.
@@ -117,6 +120,7 @@ func New(config Config) *Cases {
 		onDamage:        config.OnDamage,
 		committer:       batch.NewCommitter(config.Store, config.Health.BeginCommit),
 		written:         newWriteCache(),
+		numbers:         cache.NewRecent[numberKey, uuid.UUID](numberGeneration),
 		locks:           caseLocks{held: map[store.Key]*caseLock{}},
 		assignments:     caseLocks{held: map[store.Key]*caseLock{}},
 	}
@@ -174,6 +178,7 @@ func (c *Committed) Record(i int) store.Record {
 // state.
 func (cs *Cases) ClearCache() {
 	cs.written.Clear()
+	cs.numbers.Clear()
 	cs.long.kept.Clear()
 }
 

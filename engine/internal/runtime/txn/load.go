@@ -35,7 +35,7 @@ func (cs *Cases) load(ctx context.Context, target *Target, mustRead bool) (*Load
 	}
 
 	if !mustRead {
-		if written, isCached := cs.written.Get(target.Key); isCached {
+		if written, isCached := cs.written.Get(target.Key); isCached && target.admits(written.number) {
 			return cs.cachedCase(ctx, target, configLog, written)
 		}
 		if target.Open != nil {
@@ -52,6 +52,9 @@ func (cs *Cases) load(ctx context.Context, target *Target, mustRead bool) (*Load
 	}
 	if err != nil {
 		return nil, err
+	}
+	if !target.admits(loaded.Number) {
+		return nil, errNoCase(target.Key)
 	}
 	loaded.fromStore = true
 	return loaded, nil

@@ -34,6 +34,9 @@ type Target struct {
 	Version int
 	// Number is the number of a new child case. It is zero for other new cases, which the store numbers.
 	Number store.Number
+	// Named, unless zero, is the number by which the caller named an existing case. If the case in Key has another
+	// number, the transaction fails with store.ErrNotFound.
+	Named store.Number
 	// Fence is the fencing token of the lease under which background work runs. It is 0 for a caller's command.
 	Fence int64
 	// InTx, if not nil, runs the caller's own SQL in the database transaction that commits an accepted command. It
@@ -390,6 +393,7 @@ func (tx *Txn) finish(change *store.Change, won *store.Outcome) {
 	cases := tx.cases
 	written := writtenCase{file: tx.Result.After, number: tx.Result.Number, head: tx.Result.Head}
 	cases.written.remember(tx.target.Key, written, cases.localNow())
+	cases.numbers.Put(numberKey{tx.target.District, tx.Result.Number}, tx.target.Case, 1)
 	cases.onCommit(Committed{
 		Key:     record.KeyOf(&change.Row),
 		First:   won.Position,

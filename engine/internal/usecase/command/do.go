@@ -13,9 +13,9 @@ import (
 // Do executes cmd on an existing case, and returns once the command is committed or refused. The ref parameter is the
 // case's id, number or key. Do implements engine.Client.Do.
 func Do(ctx context.Context, scope snapshot.Scope, ref string, cmd Command) (Result, error) {
-	result, err := send(ctx, scope, ref, cmd, FindCaseToChange)
-	if mayBeBusinessKey(ref, err) {
-		return send(ctx, scope, ref, cmd, lookUpCase)
+	result, err := send(ctx, scope, ref, cmd, executor.guessCase)
+	if mayBeWrongGuess(ref, err) {
+		return send(ctx, scope, ref, cmd, executor.lookUpCase)
 	}
 	return result, err
 }
@@ -88,7 +88,7 @@ func (x executor) locate(ctx context.Context, sub *submission, ref string, find 
 	if x.mayBeAuditorsAdmission(sub) {
 		sub.key, sub.cmd.Actor, err = x.findCaseToAdmitTo(ctx, ref)
 	} else {
-		sub.key, err = find(ctx, x.Call, ref)
+		sub.key, sub.guessedFrom, err = find(x, ctx, ref)
 	}
 	if err != nil {
 		return err
