@@ -140,6 +140,11 @@ func (s *Store) Search(ctx context.Context, name, text string, limit int) ([]uui
 	})
 }
 
+// SearchAny implements [store.PrivateValues].
+func (s *Store) SearchAny(ctx context.Context, name string, texts []string, limit int) ([]uuid.UUID, error) {
+	return store.SearchEach(ctx, s.Search, name, texts, limit)
+}
+
 // CasesByHandle implements [store.PrivateValues]. It finds an applicant's cases in a district by their handle, a keyed
 // hash that identifies the applicant.
 func (s *Store) CasesByHandle(ctx context.Context, name string, handle []byte, limit int) ([]uuid.UUID, error) {

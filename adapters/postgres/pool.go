@@ -221,11 +221,11 @@ func (c *borrowedConn) ResetSession(ctx context.Context) error {
 // setAsLent returns SQL that resets the named session settings to the values that they had when the store borrowed the
 // connection. If isLocal is true, the reset lasts only until the end of the current transaction.
 func (c *borrowedConn) setAsLent(isLocal bool, names ...string) string {
-	var statements strings.Builder
-	for _, name := range names {
-		fmt.Fprintf(&statements, sqlSetAsLent, name, pq.QuoteLiteral(c.lentWith[name]), isLocal)
+	calls := make([]string, len(names))
+	for i, name := range names {
+		calls[i] = fmt.Sprintf(setOneAsLent, name, pq.QuoteLiteral(c.lentWith[name]), isLocal)
 	}
-	return statements.String()
+	return fmt.Sprintf(sqlSetAsLent, strings.Join(calls, ", "))
 }
 
 // CheckNamedValue implements [driver.NamedValueChecker]. It converts the store's binary arguments (arrays and UUIDs) to

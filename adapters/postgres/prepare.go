@@ -27,7 +27,9 @@ func mayPrepare(statement string) bool {
 	return strings.HasPrefix(statement, "select motcua.") || slices.Contains(lookups, statement)
 }
 
-var lookups = append([]string{sqlRows, sqlMixedRows, sqlItemAndTables, sqlOneDistrict}, sqlstore.Lookups...)
+var lookups = append([]string{
+	sqlRows, sqlMixedRows, sqlItemAndTables, sqlOneDistrict, sqlSearchAny, sqlWall,
+}, sqlstore.Lookups...)
 
 // preparingConn is a connection that automatically prepares frequently used statements, so that the server does not
 // have to parse and plan them each time.

@@ -4,6 +4,9 @@ import (
 	"errors"
 	"os"
 	"testing"
+	"time"
+
+	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/store"
@@ -75,4 +78,28 @@ func TestFrequentStatementsArePreparedOnlyOnDirectConnections(t *testing.T) {
 			t.Errorf("a plan has outlived its time: %v", err)
 		}
 	})
+}
+
+func TestReadsOfOneCaseArePrepared(t *testing.T) {
+	first := fresh(t, false)
+	enrol(t, first, "d1")
+	id := uuid.New()
+	_, err := first.Commit(ctx, []store.Change{transition("d1", id, 0)})
+	must(t, err)
+
+	s, count := preparedAfter(t, address(first), 0)
+	for range prepareAfter + 1 {
+		loaded, err := s.Load(ctx, []store.Key{{District: "d1", Case: id}})
+		if err != nil || len(loaded[0].Journal) != 1 {
+			t.Fatalf("Load = %v, %v; want one entry", loaded, err)
+		}
+		_, privateErr := store.PrivateOf(ctx, s, "d1", id)
+		_, followersErr := s.Followers(ctx, "d1", id)
+		_, searchErr := s.SearchAny(ctx, "d1", []string{"a", "b"}, 5)
+		must(t, errors.Join(privateErr, followersErr, searchErr))
+		driverConn(t, s).since = time.Now() // so that no plan expires on a slow machine
+	}
+	if n := count(); n != 4 && !s.isSharded && driverConn(t, s).route == direct {
+		t.Errorf("%d statements are prepared, want 4", n)
+	}
 }

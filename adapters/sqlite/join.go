@@ -86,7 +86,7 @@ func runOrAbort(ctx context.Context, sqlTx *sql.Tx, first func(context.Context, 
 	// RunProgram wraps the callback in a savepoint. If the callback has ended the transaction or the savepoint,
 	// releasing the savepoint fails with SQLITE_ERROR. That is the application's mistake, not a database failure.
 	isDatabaseFailure := func(err error) bool { return !hasCode(err, lib.SQLITE_ERROR) }
-	if err := sqlstore.RunProgram(ctx, sqlTx, first, "", isDatabaseFailure, abort); err != nil {
+	if err := sqlstore.RunProgram(ctx, sqlTx, first, "", "", isDatabaseFailure, abort); err != nil {
 		return err
 	}
 	succeeded = true

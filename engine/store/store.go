@@ -161,6 +161,9 @@ type PrivateValues interface {
 	// of values; see [SearchPrefix]. It returns at most limit distinct case ids, sorted by the matching value. An empty
 	// text matches nothing.
 	Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error)
+	// SearchAny returns the distinct cases that Search finds for any of the texts, in no particular order. The limit
+	// applies to each text. A store on a database server normally needs only one read.
+	SearchAny(ctx context.Context, district string, texts []string, limit int) ([]uuid.UUID, error)
 	// CasesByHandle finds one applicant's cases. The handle is a keyed hash that identifies the applicant; see
 	// [HandleName]. The result has at most limit ids in descending order, which is newest first if the ids are
 	// time-ordered.
@@ -330,6 +333,22 @@ func PrivateOf(ctx context.Context, s PrivateValues, district string, id uuid.UU
 		return nil, err
 	}
 	return values[0], nil
+}
+
+// SearchEach implements [PrivateValues.SearchAny] by calling search, a store's method Search, for each text.
+func SearchEach(
+	ctx context.Context, search func(context.Context, string, string, int) ([]uuid.UUID, error),
+	district string, texts []string, limit int,
+) ([]uuid.UUID, error) {
+	var all []uuid.UUID
+	for _, text := range texts {
+		ids, err := search(ctx, district, text, limit)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, ids...)
+	}
+	return Distinct(all, len(all)), nil
 }
 
 // Keys returns a [Key] in the given district for each case id, in the same order.

@@ -18,6 +18,7 @@ import (
 //
 // These parameters are specific to each database:
 //
+//   - before: optional SQL to execute before the savepoint is set. It must end with a semicolon.
 //   - after: optional SQL to execute once the callback has succeeded and the savepoint is released.
 //   - isDatabaseFailure: reports whether an error in that final step is the fault of the database rather than the
 //     callback.
@@ -27,11 +28,11 @@ func RunProgram(
 	ctx context.Context,
 	tx *sql.Tx,
 	program func(context.Context, *sql.Tx) error,
-	after string,
+	before, after string,
 	isDatabaseFailure func(error) bool,
 	abort func(),
 ) error {
-	if _, err := tx.ExecContext(ctx, "savepoint motcua_program"); err != nil {
+	if _, err := tx.ExecContext(ctx, before+"savepoint motcua_program"); err != nil {
 		return err
 	}
 

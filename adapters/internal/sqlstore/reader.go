@@ -98,6 +98,15 @@ func (r *Reader) selectDistricts(ctx context.Context, dest any, names []string, 
 	return r.db.Select(ctx, dest, some, r.db.IDs(ids))
 }
 
+// selectCases runs a query about the given cases of a district, and scans the rows into dest. The caller supplies two
+// versions of the SQL: for one case, which the database need not plan each time, and for several.
+func (r *Reader) selectCases(ctx context.Context, dest any, district string, ids []uuid.UUID, one, some string) error {
+	if len(ids) == 1 {
+		return r.db.Select(ctx, dest, one, DistrictID(district), UUID(ids[0]))
+	}
+	return r.db.Select(ctx, dest, some, DistrictID(district), r.db.CaseIDs(ids))
+}
+
 // Directory implements [store.Store] for a database on one machine. It lists all districts, sorted by name.
 func (r *Reader) Directory(ctx context.Context) (all []store.Listing, err error) {
 	err = r.db.Select(ctx, &all, SQLDirectory)
@@ -294,8 +303,7 @@ func (r *Reader) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, er
 // case to read, and a pointer to the struct to fill in. The struct of an unknown case stays zero.
 func (r *Reader) loadInto(ctx context.Context, district string, cases map[uuid.UUID]*store.Loaded) error {
 	var rows []*loadedRow
-	ids := r.db.CaseIDs(slices.Collect(maps.Keys(cases)))
-	if err := r.db.Select(ctx, &rows, sqlLoad, DistrictID(district), ids); err != nil {
+	if err := r.selectCases(ctx, &rows, district, slices.Collect(maps.Keys(cases)), sqlLoadOne, sqlLoad); err != nil {
 		return err
 	}
 
@@ -456,7 +464,7 @@ func (r *Reader) Private(ctx context.Context, district string, ids []uuid.UUID) 
 		CaseID ID `db:"case_id"`
 		store.PrivateValue
 	}
-	if err := r.db.Select(ctx, &rows, sqlPrivate, DistrictID(district), r.db.CaseIDs(ids)); err != nil {
+	if err := r.selectCases(ctx, &rows, district, ids, sqlPrivateOfOne, sqlPrivate); err != nil {
 		return nil, err
 	}
 
@@ -479,7 +487,7 @@ func (r *Reader) Private(ctx context.Context, district string, ids []uuid.UUID) 
 // Search implements [store.PrivateValues]. It returns at most limit cases that have a searchable personal value, such
 // as the applicant's name, beginning with text.
 func (r *Reader) Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error) {
-	from, until := prefixRange(text)
+	from, until := PrefixRange(text)
 
 	// A case may have several matching values, so it can take more than limit rows to find limit cases.
 	for rowLimit := limit; ; rowLimit *= 4 {
@@ -496,9 +504,14 @@ func (r *Reader) Search(ctx context.Context, district, text string, limit int) (
 	}
 }
 
-// prefixRange returns the bounds for a prefix search in SQL: a UTF-8 value begins with text if from <= value < until.
+// SearchAny implements [store.PrivateValues] with one statement for each text.
+func (r *Reader) SearchAny(ctx context.Context, district string, texts []string, limit int) ([]uuid.UUID, error) {
+	return store.SearchEach(ctx, r.Search, district, texts, limit)
+}
+
+// PrefixRange returns the bounds for a prefix search in SQL: a UTF-8 value begins with text if from <= value < until.
 // If text is "", the range matches nothing.
-func prefixRange(text string) (from, until []byte) {
+func PrefixRange(text string) (from, until []byte) {
 	if text == "" {
 		return []byte{}, []byte{}
 	}

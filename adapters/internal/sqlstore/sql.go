@@ -15,6 +15,19 @@ const AmongCases = `case_id = any ($2::uuid[])`
 // AmongDistricts is a SQL condition that selects the rows whose district_id is in the array parameter $1.
 const AmongDistricts = `district_id = any ($1::bigint[])`
 
+// Fragments of the statements that have one form for a list of cases and another for a single case; see [Lookups]. Each
+// load fragment must be followed by [AmongCases] or isTheCase.
+const (
+	isTheCase = `case_id = $2`
+
+	loadCases = `select false as is_entry, ` + CaseColumns + `, 0 as position, null as command_id, null as hash, null as bytes
+		from motcua.cases where district_id = $1 and `
+	loadEntries = ` union all
+		select true, case_id, seq, null, '', null, null, '', 0, position, command_id, hash, bytes
+		from motcua.journal where district_id = $1 and `
+	loadPrivate = `select case_id, seq, name, salt, value from motcua.private where district_id = $1 and `
+)
+
 // SQL statements that both stores use, in PostgreSQL syntax. The SQLite store rewrites them: it drops the schema name,
 // replaces $1 with ?1, and substitutes its own forms of [AmongCases] and [AmongDistricts]. If a statement is about one
 // district, $1 is the district's id. Each store's tests check that every statement uses an index.
@@ -41,12 +54,10 @@ const (
 
 	// sqlLoad reads cases and their journals in one statement, so that both come from the same snapshot. It uses a
 	// union, because a join would repeat the case's row for each entry.
-	sqlLoad = `select false as is_entry, ` + CaseColumns + `, 0 as position, null as command_id, null as hash, null as bytes
-		from motcua.cases where district_id = $1 and ` + AmongCases + `
-		union all
-		select true, case_id, seq, null, '', null, null, '', 0, position, command_id, hash, bytes
-		from motcua.journal where district_id = $1 and ` + AmongCases
-	sqlPrivate       = `select case_id, seq, name, salt, value from motcua.private where district_id = $1 and ` + AmongCases
+	sqlLoad          = loadCases + AmongCases + loadEntries + AmongCases
+	sqlLoadOne       = loadCases + isTheCase + loadEntries + isTheCase
+	sqlPrivate       = loadPrivate + AmongCases
+	sqlPrivateOfOne  = loadPrivate + isTheCase
 	sqlSummaryOfMany = `select ` + SummaryColumns + ` from motcua.summary where district_id = $1 and ` + AmongCases
 	sqlNumberedCases = `select case_id from motcua.cases c where district_id = $1 and ` + AmongCases + `
 		and case_id = (select n.case_id from motcua.numbers n where district_id = $1 and n.series = c.series and n.number = c.number)`
@@ -121,6 +132,6 @@ const (
 // query plan suits all parameter values. Statements that take a list of case ids are not included: a plan made for an
 // average district could scan all the rows of a large one.
 var Lookups = []string{
-	sqlSecret, sqlConfigLogPage, sqlCaseByNumber, sqlJournal,
-	sqlLog, SQLCommand, sqlItem, sqlCursor,
+	sqlSecret, sqlConfigLogPage, sqlCaseByNumber, sqlJournal, sqlLoadOne, sqlPrivateOfOne, sqlFollowers,
+	sqlLog, SQLCommand, sqlItem, sqlItems, sqlCursor,
 }

@@ -128,7 +128,7 @@ func (r *Reader) summariesArgs(query *store.SummaryQuery) []any {
 	}
 
 	for _, prefix := range query.Search.Prefixes {
-		from, until := prefixRange(prefix)
+		from, until := PrefixRange(prefix)
 		args = append(args, from, until)
 	}
 	end := query.Search.NumberEnd

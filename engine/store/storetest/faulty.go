@@ -325,6 +325,11 @@ func (s proxy) Search(ctx context.Context, district, text string, limit int) ([]
 	return get(ctx, s.of(district), "Search", call)
 }
 
+func (s proxy) SearchAny(ctx context.Context, district string, texts []string, limit int) ([]uuid.UUID, error) {
+	call := func() ([]uuid.UUID, error) { return s.inner.SearchAny(ctx, district, texts, limit) }
+	return get(ctx, s.of(district), "SearchAny", call)
+}
+
 func (s proxy) CasesByNumberEnd(ctx context.Context, district string, n store.Number, limit int) ([]uuid.UUID, error) {
 	call := func() ([]uuid.UUID, error) { return s.inner.CasesByNumberEnd(ctx, district, n, limit) }
 	return get(ctx, s.of(district), "CasesByNumberEnd", call)

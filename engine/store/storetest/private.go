@@ -175,6 +175,18 @@ var privateChecks = []Check{
 		found("d1", "", 9)
 		found("nowhere", "nguyen", 9)
 
+		foundAny := func(texts []string, limit int, want ...uuid.UUID) {
+			t.Helper()
+			got, err := s.SearchAny(ctx, "d1", texts, limit)
+			ok(t, err)
+			slices.SortFunc(got, func(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) })
+			same(t, fmt.Sprint(texts), got, want)
+		}
+		foundAny([]string{"091", "nguyen van", "", "van"}, 9, id(1), id(5))
+		foundAny([]string{"nguyen", "nguyen b"}, 9, id(1), id(2))
+		foundAny([]string{"nguyen", "091"}, 1, id(2), id(5))
+		foundAny(nil, 9)
+
 		// The limit counts cases, not matching values.
 		many := change("d1", id(6), 0, 1, cmd(6))
 		for i := range 9 {
@@ -183,6 +195,7 @@ var privateChecks = []Check{
 		}
 		win(t, s, many)
 		found("d1", "nguyen", 2, id(6), id(2))
+		foundAny([]string{"nguyen"}, 2, id(2), id(6))
 
 		// Erasing up to entry 0 must keep the values of entry 1, so the case is still found.
 		_, err := s.Erase(ctx, "d1", id(6), 1, 0)

@@ -15,6 +15,7 @@ func TestOverlayPassesNoWriteToUnderlyingStore(t *testing.T) {
 	reads := []string{
 		"CasesByHandle", "Count", "Dependents", "Directory", "MixesDistricts", "CasesByNumberEnd",
 		"ListDefinitions", "NextSweeps", "Item", "Items", "CaseByNumber", "Revisions", "Search", "Secret", "Totals",
+		"SearchAny",
 	}
 	port, own := reflect.TypeFor[store.Store](), reflect.TypeFor[*Overlay]()
 	for i := range port.NumMethod() {

@@ -157,7 +157,7 @@ func TestOpeningWithInvalidInputRunsNoSearch(t *testing.T) {
 				t.Errorf("OpenCase = %v, want a refusal of the input", err)
 			}
 		})
-		if reads > 0 || slices.Contains(calls, "Search") {
+		if reads > 0 || slices.Contains(calls, "Search") || slices.Contains(calls, "SearchAny") {
 			t.Errorf("an invalid %s reads the report %d times, and calls %q", procedure, reads, calls)
 		}
 	}
@@ -176,7 +176,7 @@ func TestValidOpeningDoesNotReadHiddenCase(t *testing.T) {
 				Must(t, ErrOf(c.OpeningOptions(t.Context(), opening)))
 				Must(t, ErrOf(c.OpenCase(t.Context(), opening)))
 			})
-			if reads > 0 || !slices.Contains(calls, "Search") {
+			if reads > 0 || !slices.Contains(calls, "SearchAny") {
 				t.Errorf("a %s reads the report %d times, and calls %q", procedure, reads, calls)
 			}
 		}

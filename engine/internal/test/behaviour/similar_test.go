@@ -500,7 +500,7 @@ func TestConfidentialCaseIsListedAsSimilarOnlyToItsReadersAndNeverInJournal(t *t
 }
 
 func TestFailedSimilarCaseSearchOpensNoCaseAndAsksForRetry(t *testing.T) {
-	for _, op := range []string{"Search", "Rows", "Private", "Load"} {
+	for _, op := range []string{"SearchAny", "Rows", "Private", "Load"} {
 		t.Run(op, func(t *testing.T) {
 			k := newBooths(t, boothProcedure)
 			refused := k.refusedInEast()
@@ -521,5 +521,17 @@ func TestFailedSimilarCaseSearchOpensNoCaseAndAsksForRetry(t *testing.T) {
 				t.Errorf("the retry records %q, want %s", got, refused.Case)
 			}
 		})
+	}
+}
+
+func TestOpeningSearchesForAllSpellingsInOneRead(t *testing.T) {
+	seen := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
+	c := NewCity(t, seen, nil)
+	seen.Inject(storetest.Fault{})
+	c.Open("")
+
+	searches := slices.DeleteFunc(seen.Calls(), func(op string) bool { return !strings.HasPrefix(op, "Search") })
+	if len(searches) != 1 {
+		t.Errorf("the opening calls %q, want one search", searches)
 	}
 }
