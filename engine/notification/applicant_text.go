@@ -108,6 +108,8 @@ func (a *applicant) summary(p *i18n.Printer) string {
 
 	// Promised is the result's current due date, and is always set for this topic. PromisedBefore is the date on the
 	// applicant's receipt, and is set only if that date differs.
+	case topic == view.TopicNewDate && a.progress.Stage != "":
+		return p.Tr("has a %s of %s", i18n.Uncapitalise(a.progress.Stage), a.DueInWords(*a.progress.Promised))
 	case topic == view.TopicNewDate && a.progress.PromisedBefore == nil:
 		return p.Tr("has a due date for its result: ") + a.DueInWords(*a.progress.Promised)
 	case topic == view.TopicNewDate:

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/errs"
@@ -15,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/internal/storage/kv"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/outbound"
@@ -167,9 +170,21 @@ func (a *applicant) isWorthACall() bool {
 		owed.replaces = ""
 	}
 	isRoutine := a.status.isInProgress() && owed == difference{topic: view.TopicStatus}
-	wasAskedAtOpening := a.status.Topic == view.TopicSupplement && a.status.Seq == 1 && a.status.Part == "" &&
-		owed == difference{topic: view.TopicSupplement} && a.History.Entries[0].ByOfficer()
-	return !isRoutine && !wasAskedAtOpening && a.History.HandedOver().IsZero() && a.File.Outcome != procedure.Withdrawn
+	return !isRoutine && !a.wasToldAtOpening() && a.History.HandedOver().IsZero() && a.File.Outcome != procedure.Withdrawn
+}
+
+// wasToldAtOpening reports whether the news that is owed is the request or the refusal with which an officer answered
+// the applicant while opening the case.
+func (a *applicant) wasToldAtOpening() bool {
+	opening := &a.History.Entries[0]
+	isPlainNews := a.owed == difference{topic: a.status.Topic} && a.status.Topic != view.TopicStatus
+	if !isPlainNews || a.status.Seq == 0 || a.status.Part != "" || !opening.ByOfficer() {
+		return false
+	}
+
+	id, _ := uuid.Parse(opening.Command)
+	isAnswer := a.History.Entries[a.status.Seq-1].Command == record.FollowUpID(id, record.AnswerAtOpening).String()
+	return isAnswer || (a.status.Seq == 1 && a.status.Topic == view.TopicSupplement)
 }
 
 // callMark returns the item that tells every engine to renew its [callIndex], because a call or a rejection has changed

@@ -94,6 +94,8 @@ type Option struct {
 	//
 	// Named repeats the named officers of Options.Concerned, for an existing case.
 	Named []Choice `json:"-"`
+	// Stays reports that the transition never leaves the case's state.
+	Stays bool `json:"-"`
 	// PendingWarning is set if the transition would stamp the decision or hand it over while the correction of a value
 	// or a document awaits confirmation. It describes that correction.
 	PendingWarning string `json:"-"`
@@ -121,6 +123,8 @@ type Options struct {
 
 	// # For motcua's own pages; these fields may change in any release
 	//
+	// DueTitle names ResultDue if it is not the date of the result; see [Slip.DueTitle].
+	DueTitle string `json:"-"`
 	// IsEnded reports whether the case has ended, so that only built-in commands such as corrections and explanations
 	// are still possible.
 	IsEnded bool `json:"-"`

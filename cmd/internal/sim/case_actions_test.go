@@ -288,7 +288,7 @@ func pageForm(f formBody) url.Values {
 
 // answerQuestions adds to the form of option the answers with which its page goes on, as the API does without asking.
 func answerQuestions(form url.Values, option *view.Option, input map[string]any) {
-	form.Set("despite", "on") // a document is still missing
+	form.Set("rest", "needless") // a document is still missing
 	form.Set("sure.-pending", form.Get("etag"))
 	for _, f := range option.Form {
 		switch value := input[f.Name]; {

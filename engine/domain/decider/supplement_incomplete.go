@@ -163,6 +163,22 @@ func SupplementRequest(m *procedure.Machine, state *procedure.State) *procedure.
 	return nil
 }
 
+// Declining returns the transition with which the receiving desk declines a new application in the given state, or nil.
+// It takes a reason, issues the refusal and ends the case. state may be nil.
+func Declining(m *procedure.Machine, state *procedure.State) *procedure.Transition {
+	if state == nil || !slices.Contains(m.Open.By, state.Owner) || m.Open.IssuesReceipt() {
+		return nil
+	}
+
+	for _, trans := range state.Transitions {
+		ends := !staysInState(trans) && m.NextOpenState(trans) == nil
+		if ends && trans.AcceptsInput(procedure.NeedReason) && trans.MayIssue(procedure.Refusal) {
+			return trans
+		}
+	}
+	return nil
+}
+
 // MayOpenIncomplete reports whether an officer may open a case of m although required documents are missing. That is
 // possible if a new case can start in a state that allows asking the applicant for documents; see [SupplementRequest].
 //
@@ -240,16 +256,24 @@ func (d *env) completesOpening(trans *procedure.Transition) bool {
 // the actor acts, or "".
 //
 // An officer who opens a case with documents missing must next ask the applicant for them. That officer may make the
-// request even if the opening assigned the case to somebody else.
+// request, or decline the application, even if the opening assigned the case to somebody else.
 func (d *env) authoriseTransition(trans *procedure.Transition, now time.Time) (onBehalfOf string, err error) {
 	onBehalfOf, err = d.authorise(trans.By, now)
 	if err == nil {
 		return onBehalfOf, nil
 	}
-	if d.completesOpening(trans) {
+	if d.completesOpening(trans) || d.declinesOwnOpening(trans) {
 		return "", nil
 	}
 	return "", err
+}
+
+// declinesOwnOpening reports whether trans declines a case that the actor, an officer of its district, has just opened.
+func (d *env) declinesOwnOpening(trans *procedure.Transition) bool {
+	opening := casefile.Action{Event: journal.EventOpen, Person: d.cmd.Actor}
+	hasJustOpened := d.c.Seq == 1 && slices.Contains(d.c.Fold.Actions, opening)
+	isOwnOfficer := journal.IsOfficer(d.cmd.Actor) && !d.isByOtherDesk()
+	return d.rules().DeclinesAtOpening() && hasJustOpened && isOwnOfficer && trans == Declining(d.m, d.m.State(d.c.State))
 }
 
 // unitOfOpener chooses the unit to hold a case that an officer has opened with documents missing. Opening such a case

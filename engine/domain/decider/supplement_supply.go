@@ -117,6 +117,28 @@ func (d *env) checkCompletesSupply() error {
 	return nil
 }
 
+// partOfSupplement returns the requested documents that a note hands in, because the applicant will bring the others
+// later. Such a note needs no reason. The result is nil for any other command, and if no document would be left to
+// bring, because only a transition ends the wait. It omits a document that no transition lets the actor accept.
+func (d *env) partOfSupplement(now time.Time) (part []procedure.Need) {
+	isMissing := func(name string) bool { return !d.hasInput(name) }
+	mayTakePart := d.cmd.Event == journal.EventNote && d.rules().TakesPartOfSupplement() && !d.c.Suspended()
+	if !mayTakePart || !slices.ContainsFunc(d.c.Lacks, isMissing) {
+		return nil
+	}
+
+	for _, name := range d.c.Lacks {
+		mayAccept := func(trans *procedure.Transition) bool {
+			_, err := d.authorise(trans.By, now)
+			return err == nil && acceptsInputOrExtra(d.m, d.c, trans, name)
+		}
+		if !isMissing(name) && slices.ContainsFunc(d.m.State(d.c.State).Transitions, mayAccept) {
+			part = append(part, procedure.Need{Name: name})
+		}
+	}
+	return part
+}
+
 var textWaitGoesOn = i18n.T("documents are still missing; enter the time at which the applicant came only when you record the last missing document")
 
 func textTakesNoTime(trans *procedure.Transition) i18n.Text {

@@ -1,7 +1,6 @@
 package casework
 
 import (
-	"errors"
 	"net/url"
 	"strings"
 
@@ -13,52 +12,74 @@ import (
 
 // This file holds back a form that the engine would accept, but that may not record what the user meant.
 
-// checkMeant returns an error if the user must look at the posted form again before cmd is executed: it wraps
-// errIncomplete, or is [forms.ErrUnanswered].
+// checkMeant returns an error if the user must look at the posted form again before cmd is executed. If the form lacks
+// requested documents, checkMeant applies the user's answer about them; see [settleRest].
 //
-// It returns nil if the engine is going to refuse cmd, for example because the ETag is outdated. The user then sees
+// It returns no error if the engine is going to refuse cmd, for example because the ETag is outdated. The user then sees
 // that refusal instead.
-func checkMeant(req *ui.Request, ref string, cmd engine.Command) error {
-	doc, err := req.Client.Options(req.Ctx(), ref, cmd)
+func checkMeant(req *ui.Request, ref string, cmd *engine.Command) (needless string, err error) {
+	doc, err := req.Client.Options(req.Ctx(), ref, *cmd)
 	if err != nil {
-		return nil // executing the command will report any real problem
+		return "", nil // executing the command will report any real problem
 	}
 	option := ui.Deref(forms.FindOption(doc.Options, cmd.Event))
-	if doc.ETag != cmd.IfMatch || !option.Possible || forms.LacksInput(&option) {
-		return nil
+	if !option.Possible {
+		return "", nil
 	}
-
-	// The form sends "despite" once the user has chosen to continue without a requested document.
-	if err := checkSupplement(&option); err != nil && !req.R.PostForm.Has("despite") {
-		return err
+	// Settle this even if input is lacking or the ETag is outdated, so that a double click sends the same command.
+	needless, err = settleRest(req, &option, cmd)
+	if cmd.Event != option.Event || doc.ETag != cmd.IfMatch || forms.LacksInput(&option) {
+		return needless, nil
+	}
+	if err != nil {
+		return "", err
 	}
 
 	form := &forms.TransitionForm{TransitionButton: ui.TransitionButton{Event: cmd.Event, ETag: cmd.IfMatch}}
 	forms.AddFields(req, form, &option, req.R.PostForm)
 	if form.MarkUnanswered(req) {
-		return forms.ErrUnanswered
+		return "", forms.ErrUnanswered
 	}
-	return nil
+	return needless, nil
 }
 
-// checkSupplement checks that the applicant has brought all the requested documents. If option has not been given some
-// of them, it returns an error that lists them and wraps errIncomplete.
-func checkSupplement(option *view.Option) error {
+// settleRest handles the requested documents that option was not given. If they will come later, it turns cmd into a
+// note that hands in the others, so that the wait goes on. If they are no longer needed, it returns their titles. If
+// the form does not say, it returns an error that lists them.
+func settleRest(req *ui.Request, option *view.Option, cmd *engine.Command) (needless string, err error) {
 	var missing []string
 	for _, field := range option.Form {
 		if field.IsAwaited && !field.IsGiven {
 			missing = append(missing, field.Title)
 		}
 	}
-	if missing == nil {
-		return nil
-	}
+	part := engine.Command{Event: engine.Note, For: cmd.For, IfMatch: cmd.IfMatch, Input: map[string]any{}}
+	hasBrought := len(forms.ReadDocuments(&part, req.R.PostForm)) > 0
+
 	titles := strings.Join(missing, "; ")
-	return ui.BadRequest(errIncomplete, "nothing was recorded yet, because these documents are neither ticked nor attached: %s", titles)
+	switch answer := req.R.PostFormValue(forms.RestInput); {
+	case missing == nil, option.Stays && answer != "": // such a transition takes a part by itself
+	case answer == forms.RestIsNeedless:
+		return titles, nil
+	case answer != forms.RestComesLater || !hasBrought:
+		return "", ui.BadRequest(nil, "nothing was recorded yet, because these documents are neither ticked nor attached: %s", titles)
+	default:
+		*cmd = part
+	}
+	return "", nil
 }
 
-// errIncomplete means that a transition omits documents that the applicant was asked to bring; see checkSupplement.
-var errIncomplete = errors.New("the supplement is incomplete")
+// noteNeedless notes in the journal that the supplement which supplied records went on without the documents titled
+// needless. It does nothing if there are none, or if the user may not write notes, as at another district's desk.
+func noteNeedless(req *ui.Request, supplied *engine.Result, onBehalfOf, needless string) error {
+	if needless == "" || supplied.Replayed || req.IsElsewhere(supplied.District) {
+		return nil
+	}
+	note := engine.Command{Event: engine.Note, For: onBehalfOf}
+	note.Input = map[string]any{engine.KeyReason: req.Tr("No longer needed: %s", needless)}
+	_, err := req.Client.Do(req.Ctx(), supplied.Case, note)
+	return err
+}
 
 // checkOpeningMeant returns [forms.ErrUnanswered] if the posted application form has an open question about a date. It
 // leaves other problems for the opening itself to report.

@@ -3,22 +3,29 @@ package casework
 import (
 	"cmp"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // This file handles applications that lack required documents. They are recorded as cases too, so that no applicant is
-// sent away without a trace. The applicant leaves with a printed request for the missing documents.
+// sent away without a trace. The applicant leaves with a printed request for the missing documents, or with a
+// printed refusal.
 
-// Names of the controls in the application form that request missing documents.
+// Names of the controls in the application form that request missing documents, or decline the application.
 const (
 	askForMissingButton = "ask_for_missing"
 	missingReasonField  = "missing_reason"
+	declineButton       = "decline"
+	declineReasonField  = "decline_reason"
 )
 
 var errNothingMissing = &errs.Error{
@@ -29,6 +36,38 @@ var errNothingMissing = &errs.Error{
 var errMissingAndEarlier = &errs.Error{
 	Kind:    errs.ErrInvalid,
 	Message: i18n.T("missing documents cannot be requested while an earlier time of receipt is entered; clear that field and request the documents, then correct the time of receipt on the case's page"),
+}
+
+// answerAtOpening amends the command that opens a case, if the clerk has pressed the button that asks for missing
+// documents or the one that declines the application. It returns the slip to print then, and otherwise "".
+func answerAtOpening(req *ui.Request, opening *engine.Opening) (view.SlipKind, error) {
+	form := req.R.PostForm
+	if !form.Has(askForMissingButton) && !form.Has(declineButton) {
+		return "", nil
+	}
+	lacks, err := missingDocuments(req, opening.Procedure)
+	if err != nil {
+		return "", err
+	}
+	if !form.Has(declineButton) {
+		return view.SlipSupplement, askForMissing(opening, lacks, form)
+	}
+
+	opening.Decline = strings.TrimSpace(form.Get(declineReasonField))
+	if opening.Decline == "" {
+		return "", ui.BadRequest(nil, "nothing was recorded yet; give the reason for declining the application")
+	}
+	if len(lacks) > 0 { // an opening without documents must say why
+		opening.Input[engine.KeyLacks] = lacks
+		opening.Input[engine.KeyReason] = cmp.Or(opening.Input[engine.KeyReason], any(opening.Decline))
+	}
+	return view.SlipRefusal, nil
+}
+
+// mayDecline reports whether the desk can decline an application for m on the spot, even if it lacks documents.
+func mayDecline(m *procedure.Machine) bool {
+	declines := func(b procedure.Branch) bool { return decider.Declining(m, m.State(b.To)) != nil }
+	return decider.MayOpenIncomplete(m) && slices.ContainsFunc(m.Open.Branches, declines)
 }
 
 // askForMissing amends the command that opens a case, so that it also asks the applicant to bring the named missing

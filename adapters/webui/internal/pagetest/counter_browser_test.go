@@ -272,10 +272,10 @@ func TestRecordingSupplementWithDocumentsStillMissingRequiresConfirmation(t *tes
 	var warned response
 	for _, page := range []string{"/cases/" + c.lacking + "?do=supplied", "/reception?q=" + c.lacking} {
 		warned = c.press("em", c.get("em", page), c.lacking, "supplied", nil)
-		c.expect(warned, http.StatusUnprocessableEntity, "chưa được đánh dấu hay đính kèm: Giấy xác nhận đã cấp", `name="despite"`)
+		c.expect(warned, http.StatusUnprocessableEntity, "chưa được đánh dấu hay đính kèm: Giấy xác nhận đã cấp", `name="rest"`)
 		c.expectState(c.lacking, "supplement")
 	}
-	done := c.press("em", warned, c.lacking, "supplied", url.Values{"despite": {"on"}})
+	done := c.press("em", warned, c.lacking, "supplied", url.Values{"rest": {"needless"}})
 	c.expectState(c.lacking, "check")
 	c.expect(done, http.StatusOK, "Quầy một cửa", "Đã ghi “Đã bổ sung”")
 }

@@ -56,4 +56,5 @@ func (c *Case) PreviewOpening(doc *view.Options, opening decider.Command, now ti
 	}
 
 	doc.ResultDue = timeOrNull(file.Due().Told)
+	doc.DueTitle = c.stageOf(file)
 }

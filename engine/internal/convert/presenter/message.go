@@ -331,6 +331,10 @@ func (c *Case) AwaitedBy() time.Time {
 func (c *Case) promiseMessage(progress *Progress) string {
 	due := c.DueInWords(*progress.Promised)
 	switch {
+	case progress.Stage != "" && progress.IsLate:
+		return c.tr("The %s ended at %s, and we are late.", i18n.Uncapitalise(progress.Stage), due)
+	case progress.Stage != "":
+		return c.tr("The %s ends at %s. The date of the result is set afterwards.", i18n.Uncapitalise(progress.Stage), due)
 	case progress.IsLate:
 		return c.tr("The result was due by %s, and is overdue.", due)
 	case progress.PromisedBefore != nil:

@@ -48,7 +48,12 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 		receipt := hist.ReceiptOf(entry)
 		due, received = receipt.Due, receipt.Received
 		slip.FirstReceived = c.receivedBefore(received)
-		slip.Limit = c.withLaterStage(c.limitOf(due), after)
+		slip.Limit = c.limitOf(due)
+		slip.DueTitle = textIf(slip.Limit != "", c.stageOf(after))
+		if slip.DueTitle != "" {
+			next := c.stageAfter(after.LastResultTimer().Name)
+			slip.Limit = c.tr("%s. This limit and the date below are only the “%s”; the “%s” starts afterwards", slip.Limit, slip.DueTitle, next.Title)
+		}
 		slip.Documents = mapSlice(receipt.Documents, c.DocumentTitle)
 		slip.Fee = cmp.Or(c.Root, c).Fee()
 	case view.SlipSupplement:
@@ -83,25 +88,11 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	}
 	if now := c.dueNow(kind, entry); slip.Due != "" && now != slip.Due {
 		slip.NewDue = now
-	}
-	return slip, true
-}
-
-// withLaterStage adds a remark to limit, the time limit on the receipt of file, if another limit starts when that one
-// stops. For example, a complaint is first accepted within 7 working days, and only then settled within 30 days.
-func (c *Case) withLaterStage(limit string, file *casefile.Case) string {
-	running := file.ResultTimer()
-	if limit == "" || running == nil {
-		return limit
-	}
-	first := c.Machine.Timer(running.Name)
-	for _, next := range c.Machine.Timers {
-		startsAfter := func(state string) bool { return slices.Contains(first.Stops, state) }
-		if first != nil && next != first && !c.Machine.IsPeriod(next.Name) && slices.ContainsFunc(next.Starts, startsAfter) {
-			return c.tr("%s. This limit and the date below are only the “%s”; the “%s” starts afterwards", limit, first.Title, next.Title)
+		if stage := c.stageOf(c.File); slip.DueTitle != "" && stage != slip.DueTitle {
+			slip.NewDueTitle = cmp.Or(stage, c.tr("prescribed::Result due"))
 		}
 	}
-	return limit
+	return slip, true
 }
 
 // dueNow returns the date that now holds in place of the due date on a slip that e issued, or "" if there is none.

@@ -18,6 +18,7 @@ func (c *Case) controlSheet(form view.SlipForm) view.Slip {
 	slip.Received = c.slipTime(hist.Calendar, c.File.CountsFrom())
 	slip.FirstReceived = c.receivedBefore(c.File.CountsFrom())
 	slip.Due = c.slipDue(hist.Calendar, c.File.Due().Told)
+	slip.DueTitle = textIf(slip.Due != "", c.stageOf(c.File))
 	slip.Office = c.UnitTitleAt(c.History.ReceivingUnit(), c.File.Opened)
 	slip.Handovers = c.handovers()
 	return slip

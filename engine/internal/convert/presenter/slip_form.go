@@ -103,7 +103,11 @@ func slipForm(kind view.SlipKind, received calendar.Date) (view.SlipForm, bool) 
 
 // slipDay formats a date in the long style of official forms, such as "2 March 2026".
 func (d *District) slipDay(date calendar.Date) string {
-	return startInUTC(date).Format(d.tr("formal_date_layout::2 January 2006"))
+	day := startInUTC(date)
+	if day.Month() > time.February { // Nghị định 30/2020/NĐ-CP, annex I, gives a leading zero only to the first two months
+		return day.Format(d.tr("formal_date_layout_from_march::2 January 2006"))
+	}
+	return day.Format(d.tr("formal_date_layout::2 January 2006"))
 }
 
 // slipTime formats a time in the style of official forms, such as "15:04, Monday 2 March 2026". It returns "" for the

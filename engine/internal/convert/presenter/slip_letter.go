@@ -24,7 +24,8 @@ func (c *Case) makeNotice(slip *view.Slip, e *history.Entry) {
 	before, after := e.Before.Due().Told, c.History.CaseAfter(e.Seq).Due().Told
 	extension := e.ResultExtension()
 	if isMoved := !before.IsZero() && !after.IsZero() && !before.Equal(after); isMoved && c.Root == nil {
-		slip.Before = c.slipTime(cal, before)
+		slip.Before = textIf(c.stageOf(e.Before) == "", c.slipTime(cal, before))
+		slip.DueTitle = c.stageOf(c.History.CaseAfter(e.Seq))
 	} else if extension == nil {
 		slip.Due = ""
 	}

@@ -71,6 +71,9 @@ func (c *Case) LogbookRow() view.SlipCase {
 	}
 
 	row.Notes = append(row.Notes, c.reissueNotes(day)...)
+	if stage := c.stageOf(c.File); stage != "" && row.Due != "" {
+		row.Notes = append(row.Notes, c.tr("The due date is only the %s", i18n.Uncapitalise(stage)))
+	}
 	if c.File.CameByTransfer() {
 		row.Notes = append(row.Notes, c.tr("Came by transfer; first received on %s", day(c.firstReceived())))
 	}

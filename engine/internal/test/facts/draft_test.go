@@ -54,7 +54,7 @@ func TestRefusalIsPrintedAsADraftWhileItIsSignedAndSealed(t *testing.T) {
 	atSealing, err := refusal()
 	p.must(err)
 	p.do(number, "kim", "seal_refusal", input{"reason": nameTaken})
-	says(t, p.paper(number, "refusal"), "!"+draftMark, "!(dự thảo)", "Số: ...", "ngày 02 tháng 03 năm 2026", "có quyền nộp lại hồ sơ hoặc khiếu nại")
+	says(t, p.paper(number, "refusal"), "!"+draftMark, "!(dự thảo)", "Số: ...", "ngày 02 tháng 3 năm 2026", "có quyền nộp lại hồ sơ hoặc khiếu nại")
 
 	want, err := refusal()
 	p.must(err)
@@ -105,7 +105,7 @@ func TestDraftNamesItsSignerOnlyIfThatIsCertain(t *testing.T) {
 
 	address := "/cases/" + number + "/refusal"
 	says(t, p.page(hoanKiem, "nga", address), draftMark, "!CHỦ TỊCH", "!Nguyễn Đức Anh")
-	says(t, p.page(hoanKiem, "bach", address), draftMark, "KT. CHỦ TỊCH "+signature+"Trần Xuân Bách")
+	says(t, p.page(hoanKiem, "bach", address), draftMark, "KT. CHỦ TỊCH PHÓ CHỦ TỊCH "+signature+"Trần Xuân Bách")
 }
 
 func TestNoticeIsPrintedAsADraftAtItsSigningStep(t *testing.T) {

@@ -22,12 +22,12 @@ func TestNoticeOfASuspensionIsACompleteLetter(t *testing.T) {
 }
 
 // The 7 working days for accepting the complaint end on 11 March, and the 30 days for deciding it on 1 April.
-func TestNoticeThatMovesTheDueDateGivesBothDates(t *testing.T) {
+func TestNoticeOfAcceptanceGivesOnlyTheDateOfTheResult(t *testing.T) {
 	p := newProvince(t, nil)
 	number := p.open("first-complaint")
 	p.do(number, "hoa", "propose", nil)
 	p.do(number, "anh", "accept", input{"acceptance_notice": engine.OnPaper})
-	says(t, p.page(hoanKiem, "hoa", "/cases/"+number+"/notice"), "Số: ...", "11/03/2026", "01/04/2026")
+	says(t, p.page(hoanKiem, "hoa", "/cases/"+number+"/notice"), "Số: ...", "!11/03/2026", "01/04/2026")
 }
 
 // The 20 days from 2 March end on Sunday the 22nd, and so on Monday.

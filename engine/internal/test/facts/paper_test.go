@@ -48,10 +48,10 @@ func TestReprintedReceiptFollowsASuspension(t *testing.T) {
 
 	p.at("04/03 09:00")
 	p.do(number, "anh", "suspend", input{"reason": "The complainant is in hospital"})
-	says(t, receipt(), replacedBy+"sẽ báo sau")
+	says(t, receipt(), "Hẹn trả kết quả sẽ báo sau")
 	p.at("16/03 09:00")
 	p.do(number, "anh", engine.Resume, nil)
-	says(t, receipt(), replacedBy+"thứ hai ngày 13/04/2026")
+	says(t, receipt(), "Hẹn trả kết quả thứ hai ngày 13/04/2026")
 }
 
 // The 3 working days start again with the transfer on Tuesday.

@@ -52,6 +52,7 @@ type Opening struct {
 	Received  string
 
 	ResultNumber string
+	Decline      string
 }
 
 // Result describes an accepted command. It is the internal copy of engine.Result, which documents the fields. RawEntry

@@ -105,8 +105,8 @@ func OpenCase(ctx context.Context, scope snapshot.Scope, opening Opening, filing
 		execute = exec.openReceivedEarlier
 	}
 
-	// Missing documents are also requested by a separate command. Check now that it will be accepted.
-	if err := sub.tryRequestOfLacks(ctx, exec); err != nil {
+	// Missing documents are requested, and an application is declined, by a second command too. Try it now.
+	if err := sub.tryAnswer(ctx, exec); err != nil {
 		return Result{}, err
 	}
 	result, err := execute(ctx, sub)
@@ -118,7 +118,7 @@ func OpenCase(ctx context.Context, scope snapshot.Scope, opening Opening, filing
 	if err != nil {
 		return Result{}, err
 	}
-	return sub.requestLacks(ctx, exec, result)
+	return sub.sendAnswer(ctx, exec, result)
 }
 
 // beginOpening checks that the caller may open a case in the client's district, and prepares the submission to do so.

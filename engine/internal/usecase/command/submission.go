@@ -425,7 +425,7 @@ func (s *submission) followUp(purpose, event string, given input.Input) *submiss
 		channel:  s.channel,
 		service:  s.service,
 		disabled: s.disabled,
-		id:       uuid.NewSHA1(s.id, []byte(purpose)),
+		id:       record.FollowUpID(s.id, purpose),
 		now:      s.now,
 		key:      s.key,
 		random:   s.random,

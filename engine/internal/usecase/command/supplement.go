@@ -29,7 +29,8 @@ func (x executor) findFiled(
 	var supplemented []journal.Document
 	for _, document := range file.Documents {
 		_, isGiven := sub.input[document.Name]
-		if isGiven && document.Files != "" && presenter.IsSupplement(machine, file, transition, document.Name) {
+		isAdded := sub.cmd.Event == journal.EventNote || presenter.IsSupplement(machine, file, transition, document.Name)
+		if isGiven && document.Files != "" && isAdded {
 			supplemented = append(supplemented, document)
 		}
 	}

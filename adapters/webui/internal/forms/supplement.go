@@ -1,0 +1,37 @@
+package forms
+
+import (
+	"net/url"
+
+	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// RestInput names the radio buttons that say what becomes of the requested documents that an applicant has not brought.
+// The other constants are its answers.
+const (
+	RestInput      = "rest"
+	RestComesLater = "later"
+	RestIsNeedless = "needless"
+)
+
+// completeSupplementForm sets form.Rest if the form receives documents that the applicant was asked for.
+func completeSupplementForm(req *ui.Request, form *TransitionForm, option *view.Option, given url.Values) {
+	awaited := len(form.Awaited())
+	if awaited == 0 {
+		return
+	}
+
+	form.Rest = &Field{
+		Name: RestInput, Title: req.Tr("If a document is not ticked"), Input: "one", Optional: true, Given: given[RestInput],
+	}
+	// The desk of another district cannot send the note that takes in a part of the documents.
+	if option.Stays || (awaited > 1 && !req.IsElsewhere(form.ReceivedFor)) {
+		later := req.Tr("The applicant will bring it later. Record only the ticked documents, and keep waiting")
+		form.Rest.Choices = append(form.Rest.Choices, view.Choice{Value: RestComesLater, Title: later})
+	}
+	if !option.Stays {
+		needless := req.Tr("It is no longer needed. Go on without it")
+		form.Rest.Choices = append(form.Rest.Choices, view.Choice{Value: RestIsNeedless, Title: needless})
+	}
+}
