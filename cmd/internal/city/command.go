@@ -197,9 +197,13 @@ func (c *City) fillCommand(cmd *engine.Command, at site, trans *procedure.Transi
 		if need.Optional && isOnFile && !slices.Contains(trans.By, procedure.ByApplicant) {
 			continue
 		}
-		// Always give a reason if the transition accepts one, and assign tasks in writing. Give each other optional
-		// input half of the time.
-		isAlwaysGiven := !need.Optional || need.Name == procedure.NeedReason || (at.IsInternal() && trans == at.Open)
+		if need.Name == "question_text" { // the question is attached instead
+			continue
+		}
+		// Always give a reason if the transition accepts one, and assign tasks and ask for support in writing. Give each
+		// other optional input half of the time.
+		isInWriting := at.IsInternal() && (trans == at.Open || need.Name == "question")
+		isAlwaysGiven := !need.Optional || need.Name == procedure.NeedReason || isInWriting
 		if isAlwaysGiven || c.chance(50) {
 			c.addInput(cmd, at, need.Name)
 		}

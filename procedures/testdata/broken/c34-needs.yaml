@@ -48,7 +48,7 @@ states:
     duty: Trả kết quả | Hand over
     waits_for: applicant
     within: Lúc nào cũng được | At any time
-    opens: {ask: {procedure: task-opinion, at: police}}
+    opens: {ask: {procedure: death-registration, at: police}}
     transitions:
       give: {title: Trả | Give, issues: result, to: done}
       joined: {title: Xong con | Joined, after: all children, to: done}

@@ -103,6 +103,26 @@ func TestSupportingUnitsAreAskedForByTheTitleOfTheirRole(t *testing.T) {
 	act.expectNone(page, "“first”", "“second”")
 }
 
+func TestSupportingUnitReadsAQuestionThatWasTypedWithoutAPaper(t *testing.T) {
+	act := newEmptyWard(t)
+	number := act.assignTask("kinh-te").Number
+	act.mustDo(number, "phong", "take", nil)
+
+	form := act.get("quynh", "/cases/"+number+"?do=ask_support")
+	form = act.press("quynh", form, number, "ask_support", url.Values{"number.supporters": {"1"}})
+	act.expect(form, http.StatusUnprocessableEntity, "Còn thiếu")
+
+	act.mustDo(number, "quynh", "ask_support", map[string]any{
+		"supporters": 1, "unit-first": "van-hoa", "question_text": "Tổ 12 có bao nhiêu hộ nghèo?",
+	})
+	act.check(act.RunOnce(t.Context()))
+	page := act.get("xuan", "/cases/"+number+".1")
+	if n := strings.Count(page.text, "Tổ 12 có bao nhiêu hộ nghèo?"); n != 1 { // and not as an applicant's name
+		t.Errorf("the question is on the page %d times", n)
+	}
+	act.checkAudit("phuong-hoan-kiem")
+}
+
 func TestOfficerCannotAskForADateThatHasPassed(t *testing.T) {
 	act := newEmptyWard(t)
 	number := act.assignTask("kinh-te").Number

@@ -148,9 +148,12 @@ func (c *Case) ListedValues() []view.ListedValue {
 func (c *Case) typeOfValue(name string) procedure.Type { return deref(c.Machine.Field(name)).Type }
 
 // ApplicantField returns the name of the field that holds the applicant's name, or "" if there is no such field. By
-// convention, this is the first personal text field on the procedure's application form.
+// convention, this is the first personal text field on the procedure's application form, unless that is a long
+// text, such as a question to another unit.
 func (c *Case) ApplicantField() string {
-	return record.FirstPersonal(c.Definition, c.Machine, procedure.String)
+	name := record.FirstPersonal(c.Definition, c.Machine, procedure.String)
+	maxLength, _ := strconv.Atoi(deref(c.Machine.Field(name)).Max) // 0 if there is no bound
+	return textIf(maxLength < longText, name)
 }
 
 // ApplicantNumberField returns the name of the field that holds the applicant's personal identification number, or ""
