@@ -96,9 +96,16 @@ func splitAtLateExtensions(spans []Span) []Span {
 				granted = append(granted, limit.Stopped)
 			}
 		}
-		if len(granted) > 0 {
-			spans = slices.Replace(spans, i, i+1, split(spans[i], granted)...)
+		if len(granted) == 0 {
+			continue
 		}
+
+		var parts []Span
+		span := spans[i]
+		for span.From, span.To = range split(span.From, span.To, granted) {
+			parts = append(parts, span)
+		}
+		spans = slices.Replace(spans, i, i+1, parts...)
 	}
 	return spans
 }

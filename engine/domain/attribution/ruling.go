@@ -67,7 +67,8 @@ func (r ruling) apply(spans []Span) (all []Span) {
 	}
 
 	for _, span := range spans {
-		for _, part := range split(span, []time.Time{terms.From, terms.To}) {
+		for span.From, span.To = range split(span.From, span.To, []time.Time{terms.From, terms.To}) {
+			part := span
 			if part.IsCoveredBy(terms) {
 				part.Cause = Cause{Reason: Ruled, Party: party}
 				part.Ruling = r.entry
