@@ -53,7 +53,8 @@ func Resume(earlier *Journal, stored *store.Loaded) (*Journal, error) {
 	}
 	folded := new(*earlier)
 	folded.Entries = slices.Clip(earlier.Entries)
-	folded.Case = earlier.Case.Clone()
+	folded.Case = new(casefile.Case)
+	folded.Case.CopyFrom(earlier.Case)
 	if err := folded.add(key, later); err != nil {
 		return nil, err
 	}
@@ -63,8 +64,11 @@ func Resume(earlier *Journal, stored *store.Loaded) (*Journal, error) {
 // Decode decodes the entries of a stored journal, for a caller that will apply them itself. It verifies that the
 // entries are complete, correctly hashed and in order, and that the first entry opens this case. If a check fails, it
 // returns the same error as [Fold].
-func Decode(stored *store.Loaded) ([]journal.Entry, error) {
-	if entries, ok := decodeInOrder(stored); ok {
+func Decode(stored *store.Loaded) ([]journal.Entry, error) { return DecodeInto(nil, stored) }
+
+// DecodeInto is like [Decode], but reuses the memory of the entries in buf, which must no longer be in use.
+func DecodeInto(buf []journal.Entry, stored *store.Loaded) ([]journal.Entry, error) {
+	if entries, ok := decodeInOrder(buf, stored); ok {
 		return entries, nil
 	}
 
@@ -78,21 +82,20 @@ func Decode(stored *store.Loaded) ([]journal.Entry, error) {
 
 // decodeInOrder decodes a stored journal without applying its entries. ok is false if an entry is missing, corrupt or
 // out of order, or if the first entry does not open this case.
-func decodeInOrder(stored *store.Loaded) (entries []journal.Entry, ok bool) {
+func decodeInOrder(buf []journal.Entry, stored *store.Loaded) (entries []journal.Entry, ok bool) {
 	if checkComplete(stored) != nil {
 		return nil, false
 	}
 
-	entries = make([]journal.Entry, len(stored.Journal))
+	entries = slices.Grow(buf[:0], len(stored.Journal))[:len(stored.Journal)]
 	var head [32]byte
 	var last time.Time
 	for i := range stored.Journal {
-		rec := &stored.Journal[i]
-		entry, why := decodeRecord(rec, int64(i)+1, head)
+		rec, entry := &stored.Journal[i], &entries[i]
+		why := decodeRecord(entry, rec, int64(i)+1, head)
 		if !why.IsZero() || entry.Seq != rec.Seq || entry.At.Before(last) {
 			return nil, false
 		}
-		entries[i] = entry
 		head = rec.Hash
 		last = entry.At
 	}
@@ -171,42 +174,42 @@ func (j *Journal) add(key store.Key, records []store.Record) error {
 // addOne decodes the next record of the journal and applies it to j. It returns a description of the problem if the
 // record is invalid, and the zero Text on success.
 func (j *Journal) addOne(rec *store.Record) (why i18n.Text) {
-	entry, why := decodeRecord(rec, j.Case.Seq+1, j.Head)
+	j.Entries = append(j.Entries, journal.Entry{})
+	entry := &j.Entries[len(j.Entries)-1]
+	why = decodeRecord(entry, rec, j.Case.Seq+1, j.Head)
 	if !why.IsZero() {
 		return why
 	}
 
-	j.Entries = append(j.Entries, entry)
-	if err := casefile.Apply(j.Case, &j.Entries[len(j.Entries)-1]); err != nil {
+	if err := casefile.Apply(j.Case, entry); err != nil {
 		return canonical.Unreadable(err)
 	}
 
 	j.Head = rec.Hash
-	if !isNewsOfRelative(&entry) {
+	if !isNewsOfRelative(entry) {
 		j.ETag = NewETag(rec.Seq, rec.Hash)
 	}
 	return i18n.Text{}
 }
 
-// decodeRecord decodes a stored journal entry and verifies its place in the hash chain. It takes the expected sequence
-// number and the hash of the previous entry. The second result describes any problem, and is zero if the record is
-// valid.
-func decodeRecord(rec *store.Record, seq int64, head [32]byte) (_ journal.Entry, why i18n.Text) {
+// decodeRecord decodes rec into entry, and verifies its place in the hash chain. It takes the expected sequence number
+// and the hash of the previous entry. The result describes any problem, and is zero if the record is valid.
+func decodeRecord(entry *journal.Entry, rec *store.Record, seq int64, head [32]byte) (why i18n.Text) {
 	if rec.Seq != seq {
-		return journal.Entry{}, canonical.Missing
+		return canonical.Missing
 	}
 
-	prev, entry, err := journal.DecodeEntry(rec.Bytes)
+	prev, err := journal.DecodeEntryInto(rec.Bytes, entry)
 	if err != nil {
-		return journal.Entry{}, canonical.Unreadable(err)
+		return canonical.Unreadable(err)
 	}
 	if hash := canonical.Hash(rec.Bytes); rec.Hash != hash {
-		return journal.Entry{}, canonical.Differs("hash", rec.Hash, hash)
+		return canonical.Differs("hash", rec.Hash, hash)
 	}
 	if prev != head {
-		return journal.Entry{}, canonical.Differs("prev", prev, head)
+		return canonical.Differs("prev", prev, head)
 	}
-	return entry, i18n.Text{}
+	return i18n.Text{}
 }
 
 // isNewsOfRelative reports whether an entry only records a message from a parent or child case, such as that a child
