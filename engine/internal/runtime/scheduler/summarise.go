@@ -89,7 +89,16 @@ func (s *Scheduler) summariseNewEntries(
 	ctx context.Context, worker *districtWorker, state *configlog.State, now time.Time, errs *concurrent.Errors,
 ) error {
 	reader := worker.summary
-	covered := coverage{end: worker.knownHead().Log, seqs: map[uuid.UUID]int64{}}
+	head := worker.knownHead()
+	covered := coverage{end: head.Log, seqs: map[uuid.UUID]int64{}}
+
+	// While the district has a damaged case, read every journal. Another node may have found the damage, and a summary
+	// from this node's memory would replace the placeholder that raises the alert.
+	build := s.summaries.BuildWritten
+	if head.Edition == record.ProvisionalEdition {
+		build = s.summaries.Build
+	}
+
 	return reader.CatchUp(ctx, covered.end, func(page []store.Record) error {
 		firstPositions := covered.firstUncovered(page)
 
@@ -106,7 +115,7 @@ func (s *Scheduler) summariseNewEntries(
 		}
 
 		ids := slices.SortedFunc(maps.Keys(firstPositions), record.CompareIDs)
-		rows, failed := s.summaries.Build(ctx, state, ids, now, errs, s.flag)
+		rows, failed := build(ctx, state, ids, now, errs, s.flag)
 		for _, id := range failed {
 			reader.Fail(firstPositions[id], id)
 		}

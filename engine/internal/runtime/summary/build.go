@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -19,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/internal/lib/concurrent"
 	"github.com/motcua/motcua/engine/internal/runtime/cursor"
+	"github.com/motcua/motcua/engine/internal/runtime/txn"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -32,11 +34,29 @@ import (
 // not be built.
 //
 // A problem such as a stall can arise in an open case merely because time passes. If Build detects a problem that has
-// arisen since the case's last entry, it passes the case to the given callback, which may be nil.
+// arisen since the case's last entry, it passes the case to the given callback, which may be nil. The callback
+// must not keep the case.
+//
+// Build reads every journal from the store, so that any damage to the stored data is noticed.
 func (s *Summariser) Build(
 	ctx context.Context, state *configlog.State, ids []uuid.UUID, now time.Time, errs *concurrent.Errors,
 	flag func(context.Context, *casefile.Case) error,
 ) (rows []store.Summary, failed []uuid.UUID) {
+	return builder{Summariser: s, load: s.store.Load, state: state, now: now, errs: errs, flag: flag}.build(ctx, ids)
+}
+
+// BuildWritten is like [Summariser.Build], but does not read again the journals that this node has just written; see
+// [txn.Cases.LoadWritten].
+func (s *Summariser) BuildWritten(
+	ctx context.Context, state *configlog.State, ids []uuid.UUID, now time.Time, errs *concurrent.Errors,
+	flag func(context.Context, *casefile.Case) error,
+) (rows []store.Summary, failed []uuid.UUID) {
+	load := s.cases.LoadWritten
+	return builder{Summariser: s, load: load, state: state, now: now, errs: errs, flag: flag}.build(ctx, ids)
+}
+
+// build does the work of [Summariser.Build].
+func (b builder) build(ctx context.Context, ids []uuid.UUID) (rows []store.Summary, failed []uuid.UUID) {
 	// For each case, remember which of the requested cases led to it, so that a failure is reported under that id.
 	causes := map[uuid.UUID]uuid.UUID{}
 	for _, id := range ids {
@@ -45,7 +65,7 @@ func (s *Summariser) Build(
 
 	// Each round builds the dependents of the previous round, such as parents and then their parents.
 	for level := ids; len(level) > 0; {
-		b := builder{Summariser: s, state: state, now: now, errs: errs, flag: flag}
+		b.rows, b.failed, b.files = nil, nil, nil
 		b.addAll(ctx, level)
 		rows = append(rows, b.rows...)
 		for _, id := range b.failed {
@@ -57,7 +77,7 @@ func (s *Summariser) Build(
 			cause := causes[uuid.MustParse(file.ID)]
 			dependents, err := b.dependents(ctx, file)
 			if err != nil {
-				errs.Add(fmt.Errorf("summaries that depend on case %s: %w", file.ID, err))
+				b.errs.Add(fmt.Errorf("summaries that depend on case %s: %w", file.ID, err))
 				failed = append(failed, cause)
 			}
 
@@ -79,6 +99,7 @@ func (s *Summariser) Build(
 // builder computes the summaries for a batch of cases in one district, and collects the results and errors.
 type builder struct {
 	*Summariser
+	load  func(context.Context, []store.Key) ([]store.Loaded, error)
 	state *configlog.State
 	now   time.Time
 	errs  *concurrent.Errors
@@ -89,11 +110,11 @@ type builder struct {
 	files  []*casefile.Case // the cases on which other summaries may depend
 }
 
-// addAll builds the summaries of the given cases, and appends them to b.rows. Cases that fail are added to b.failed. It
-// reads the journals from the store instead of a cache, so that any damage to the stored data is noticed.
+// addAll builds the summaries of the given cases, and appends them to b.rows. Cases that fail are added to b.failed.
 func (b *builder) addAll(ctx context.Context, ids []uuid.UUID) {
+	b.rows = slices.Grow(b.rows, len(ids))
 	for page := range slices.Chunk(ids, cursor.PageSize) {
-		stored, err := b.store.Load(ctx, store.Keys(b.state.District, page))
+		stored, err := b.load(ctx, store.Keys(b.state.District, page))
 		if err != nil {
 			for _, id := range page {
 				b.fail(id, err)
@@ -101,19 +122,35 @@ func (b *builder) addAll(ctx context.Context, ids []uuid.UUID) {
 			continue
 		}
 
-		cases := make([]pageCase, len(page))
+		// Finish each case at once, so that the next one reuses its memory. Only the cases that have relatives wait,
+		// because one read serves them all.
+		var related []*pageCase
 		for i, id := range page {
-			c := &cases[i]
-			*c = pageCase{id: id, row: &stored[i].Row}
+			c := pageCases.Get().(*pageCase)
+			c.id, c.row = id, &stored[i].Row
 			c.err = b.read(ctx, c, &stored[i])
-		}
-		b.link(ctx, cases)
-
-		for i := range cases {
-			if err := b.add(ctx, &cases[i]); err != nil {
-				b.fail(cases[i].id, err)
+			if c.err == nil && len(c.history.Case.Sources()) > 0 {
+				related = append(related, c)
+			} else {
+				b.finish(ctx, c)
 			}
 		}
+
+		b.link(ctx, related)
+		for _, c := range related {
+			b.finish(ctx, c)
+		}
+	}
+}
+
+// finish adds the summary or the failure of c to b. Afterwards c must not be used.
+func (b *builder) finish(ctx context.Context, c *pageCase) {
+	if err := b.add(ctx, c); err != nil {
+		b.fail(c.id, err)
+	}
+	if len(c.entries) < txn.MinLongJournal { // otherwise the pool would keep megabytes
+		c.row = nil
+		pageCases.Put(c)
 	}
 }
 
@@ -122,10 +159,16 @@ func (b *builder) addAll(ctx context.Context, ids []uuid.UUID) {
 type pageCase struct {
 	id      uuid.UUID
 	row     *store.Row
-	file    *casefile.Case
+	file    casefile.Case
 	history *history.History
 	err     error
+
+	entries []journal.Entry // the entries that history points to
+	buffer  history.Buffer
 }
+
+// pageCases recycles the memory in which summaries are built, which is about 100 KB for an ordinary case.
+var pageCases = sync.Pool{New: func() any { return new(pageCase) }}
 
 // fail records that a case's summary could not be built.
 func (b *builder) fail(id uuid.UUID, err error) {
@@ -137,11 +180,12 @@ func (b *builder) fail(id uuid.UUID, err error) {
 // timers that have fallen due since the last entry. It does not yet include related cases, such as children;
 // [builder.link] adds those.
 func (b *builder) read(ctx context.Context, c *pageCase, stored *store.Loaded) error {
-	entries, err := record.Decode(stored)
+	entries, err := record.DecodeInto(c.entries, stored)
 	if err != nil {
 		return err
 	}
-	hist, err := b.historyOf(ctx, entries)
+	c.entries = entries
+	hist, err := b.historyOf(ctx, &c.buffer, entries)
 	if err != nil {
 		// Use Fold to find out whether the journal is damaged. A damaged case gets a provisional summary, whereas other
 		// failures are retried.
@@ -150,7 +194,7 @@ func (b *builder) read(ctx context.Context, c *pageCase, stored *store.Loaded) e
 	}
 
 	c.history = hist
-	c.file = hist.Case.Clone() // the stored state, before the due timers are fired below
+	c.file.CopyFrom(hist.Case) // the stored state, before the due timers are fired below
 
 	// The case's last entry may be later than b.now, if it was written after the caller read the clock.
 	return hist.FireTimers(calendar.Later(b.now, c.file.At))
@@ -159,7 +203,9 @@ func (b *builder) read(ctx context.Context, c *pageCase, stored *store.Loaded) e
 // historyOf replays a case's journal entries, and returns the case's history as of the last entry. It first loads every
 // procedure version that the case has used. The entries must come from [record.Decode], which checks that they begin
 // with the case's opening.
-func (b *builder) historyOf(ctx context.Context, entries []journal.Entry) (*history.History, error) {
+func (b *builder) historyOf(
+	ctx context.Context, buffer *history.Buffer, entries []journal.Entry,
+) (*history.History, error) {
 	pinned := versionsOf(entries)
 	machine, err := b.machines.LatestOf(ctx, pinned)
 	if err != nil {
@@ -169,7 +215,7 @@ func (b *builder) historyOf(ctx context.Context, entries []journal.Entry) (*hist
 	if err != nil {
 		return nil, err
 	}
-	return history.Of(b.state, machine, entries, entries[len(entries)-1].At, former...)
+	return buffer.Of(b.state, machine, entries, entries[len(entries)-1].At, former...)
 }
 
 // versionsOf finds the procedure versions that a case has used, from its opening entry and any migrations. It returns a
@@ -188,14 +234,12 @@ func versionsOf(entries []journal.Entry) *casefile.Case {
 	return pinned
 }
 
-// link attaches the related cases, such as children, to the history of each of the given cases. It skips cases that
-// already have an error, and stores any new error in the err field of the case concerned.
-func (b *builder) link(ctx context.Context, cases []pageCase) {
+// link attaches the related cases, such as children, to the history of each of the given cases. It stores any error in
+// the err field of the case concerned.
+func (b *builder) link(ctx context.Context, cases []*pageCase) {
 	var histories []*history.History
 	for _, c := range cases {
-		if c.err == nil {
-			histories = append(histories, c.history)
-		}
+		histories = append(histories, c.history)
 	}
 	if err := b.cases.Link(ctx, histories...); err == nil {
 		return
@@ -203,10 +247,8 @@ func (b *builder) link(ctx context.Context, cases []pageCase) {
 
 	// Linking all the cases at once failed, perhaps because of a single case. Try the cases one by one, so that the
 	// others can continue.
-	for i := range cases {
-		if c := &cases[i]; c.err == nil {
-			c.err = b.cases.Link(ctx, c.history)
-		}
+	for _, c := range cases {
+		c.err = b.cases.Link(ctx, c.history)
 	}
 }
 
@@ -249,8 +291,8 @@ func (b *builder) add(ctx context.Context, c *pageCase) error {
 
 	// Only a child case, a case that continues an earlier case (Follows) or a voided case can affect another case's
 	// summary; see [builder.dependents].
-	if file := c.file; file.Parent.Case != "" || file.Follows != "" || file.Voided {
-		b.files = append(b.files, file)
+	if file := &c.file; file.Parent.Case != "" || file.Follows != "" || file.Voided {
+		b.files = append(b.files, file.Clone())
 	}
 	return nil
 }
@@ -312,7 +354,7 @@ func (s *Summariser) provisionalSummary(
 // time at which it must next be refreshed. If a finding has arisen since the case's last entry, summaryOf first reports
 // it through b.flag.
 func (b *builder) summaryOf(ctx context.Context, c *pageCase) (store.Summary, error) {
-	state, file, hist := b.state, c.file, c.history
+	state, file, hist := b.state, &c.file, c.history
 	now := hist.Until
 	findings, nextFinding := finding.FindWithNext(state, hist)
 	// If a new finding cannot be reported, give up. The stored summary then stays outdated, so the case is tried again.
@@ -327,7 +369,7 @@ func (b *builder) summaryOf(ctx context.Context, c *pageCase) (store.Summary, er
 		return store.Summary{}, err
 	}
 
-	times := attribution.Of(hist)
+	times := attribution.ForTotals(hist)
 	row, err := record.FullSummary(state, hist.Machine, file, hist, times, findings, replacement)
 	if err != nil {
 		return store.Summary{}, err

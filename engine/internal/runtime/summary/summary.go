@@ -146,7 +146,8 @@ func (s *Summariser) Count(ctx context.Context, districts []string, now time.Tim
 // Fresh computes up-to-date case summaries directly from the journals, without storing them. Reports use it when the
 // stored summaries are out of date. The ids must be distinct. If none are given, Fresh covers all the district's cases.
 //
-// The result omits the cases that statistics exclude, such as confidential cases; see [store.Group.IsShared].
+// The result is sorted by case id. It omits the cases that statistics exclude, such as confidential cases; see
+// [store.Group.IsShared].
 func (s *Summariser) Fresh(
 	ctx context.Context, state *configlog.State, now time.Time, ids ...uuid.UUID,
 ) ([]store.Summary, error) {
@@ -159,10 +160,11 @@ func (s *Summariser) Fresh(
 		}
 	}
 
-	fresh := builder{Summariser: s, state: state, now: now, errs: new(concurrent.Errors)}
+	fresh := builder{Summariser: s, load: s.store.Load, state: state, now: now, errs: new(concurrent.Errors)}
 	fresh.addAll(ctx, ids)
 	if len(fresh.failed) > 0 {
 		return nil, fresh.errs.Join()
 	}
+	slices.SortFunc(fresh.rows, func(a, b store.Summary) int { return record.CompareIDs(a.Case, b.Case) })
 	return slices.DeleteFunc(fresh.rows, func(row store.Summary) bool { return !row.Group().IsShared() }), nil
 }

@@ -12,9 +12,10 @@ import (
 )
 
 const (
-	// writtenGeneration is the number of cases in one generation of the write cache. A case takes about 5 KB, so the
-	// two generations take about 40 MB.
+	// writtenGeneration is the number of cases in one generation of the write cache. A case takes about 16 KB with its
+	// journal, so the two generations take about 130 MB. A case counts once more for every entriesPerCase entries.
 	writtenGeneration = 4096
+	entriesPerCase    = 24
 	// sharedPause is how long caching stops for a district after another node has changed one of its cases. While
 	// several nodes write to a district, each stale cached case would cost a failed commit.
 	sharedPause = time.Minute
@@ -25,10 +26,12 @@ type writtenCase struct {
 	file   *casefile.Case
 	number store.Number
 	head   [32]byte // the hash of the last entry
+	// records is the whole journal, or nil if it has [MinLongJournal] entries or more. See [Cases.LoadWritten].
+	records []store.Record
 }
 
 // writeCache caches the state of the cases that this node has recently written, so that the next command on such a case
-// needs no read from the store.
+// needs no read from the store, and the case's summary needs no read of its journal.
 //
 // A cached case is stale if another node has changed it, and only a commit detects that. A result that commits nothing,
 // such as a refusal, must therefore be verified against the store. When a commit finds a stale case, the caching of
@@ -44,19 +47,18 @@ func newWriteCache() *writeCache {
 	return &writeCache{Recent: cache.NewRecent[store.Key, writtenCase](writtenGeneration)}
 }
 
-// remember caches the state of a case that has just been committed. It evicts the case instead if the case has ended,
-// because it is then unlikely to change again. It also evicts the case if another node has recently been writing to the
-// district; see markShared.
+// remember caches the state of a case that has just been committed. It evicts the case instead if another node has
+// recently been writing to the district; see markShared.
 func (c *writeCache) remember(key store.Key, written writtenCase, now time.Time) {
 	c.mu.Lock()
 	isShared := now.Before(c.sharedUntil[key.District])
 	c.mu.Unlock()
 
-	if written.file.Ended() || isShared {
+	if isShared {
 		c.Delete(key)
 		return
 	}
-	c.Put(key, written, 1)
+	c.Put(key, written, 1+len(written.records)/entriesPerCase)
 }
 
 // markShared stops the caching of a district's cases for sharedPause. It is called when another node has changed one of

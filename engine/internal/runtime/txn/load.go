@@ -75,6 +75,7 @@ func (cs *Cases) cachedCase(
 		Machine:   machine,
 		Number:    written.number,
 		head:      written.head,
+		records:   written.records,
 		fromCache: true,
 	}
 	if err := cs.addCalendar(ctx, target.Key, loaded, configLog); err != nil {

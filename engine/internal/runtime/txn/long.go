@@ -49,28 +49,11 @@ func (s *longJournals) Load(ctx context.Context, keys []store.Key) ([]store.Load
 	if err := s.loadKept(ctx, keys, all); err != nil {
 		return nil, err
 	}
-
-	var unknown []store.Key
-	for i, key := range keys {
-		if all[i].Journal == nil {
-			unknown = append(unknown, key)
-		}
-	}
-	var loaded []store.Loaded
-	if len(unknown) > 0 {
-		var err error
-		loaded, err = s.Store.Load(ctx, unknown)
-		if err != nil {
-			return nil, err
-		}
+	if err := loadMissing(ctx, s.Store, keys, all); err != nil {
+		return nil, err
 	}
 
-	// Fill the gaps with the cases that were just read, which are in the same order as the gaps.
 	for i, key := range keys {
-		if all[i].Journal == nil {
-			all[i] = loaded[0]
-			loaded = loaded[1:]
-		}
 		s.keep(key, &all[i])
 	}
 	return all, nil

@@ -45,6 +45,7 @@ type LoadedCase struct {
 	// etag identifies the last entry. It is zero if fromCache is set, because such a case is used only to decide a
 	// command.
 	etag      record.ETag
+	records   []store.Record // the whole journal, or nil; see writtenCase
 	configLog *configlog.State
 	fromStore bool // the store was read for this transaction
 	fromCache bool // the case is as this node last committed it, and may be stale
@@ -68,7 +69,12 @@ func (cs *Cases) ReadCase(ctx context.Context, key store.Key) (*LoadedCase, erro
 	if err != nil {
 		return nil, err
 	}
-	return cs.caseOf(ctx, key, &stored)
+	loaded, err := cs.caseOf(ctx, key, &stored)
+	if err != nil {
+		return nil, err
+	}
+	loaded.records = stored.Journal
+	return loaded, nil
 }
 
 // ReadCases reads several cases, with at most one batch load per district, and returns the results in the order of

@@ -384,14 +384,13 @@ func (tx *Txn) finish(change *store.Change, won *store.Outcome) {
 	}
 
 	tx.Result.Entries = tx.decision.Entries
-	// Copy the case, because it outlives the transaction in the cache. A pointer into tx would keep tx alive, and with
-	// it every earlier state of the case. A shallow copy is enough, since the decision is not used again.
-	tx.Result.After = new(*tx.decision.After())
+	tx.Result.After = tx.decision.After() // needs no copy, because the decision is not used again
 	tx.Result.Number = change.Row.Number
 	tx.Result.Head = change.Entries[len(change.Entries)-1].Hash
 
 	cases := tx.cases
 	written := writtenCase{file: tx.Result.After, number: tx.Result.Number, head: tx.Result.Head}
+	written.records = tx.Loaded.recordsAfter(change.Entries)
 	cases.written.remember(tx.target.Key, written, cases.localNow())
 	cases.numbers.Put(numberKey{tx.target.District, tx.Result.Number}, tx.target.Case, 1)
 	cases.onCommit(Committed{

@@ -372,7 +372,7 @@ func TestCaseSummaryThatFailedToBuildIsBuiltOnNextSchedulerPass(t *testing.T) {
 	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	c := NewCity(t, s, nil)
 	c.Open("")
-	s.Inject(storetest.Fault{Op: "Load", Call: 1})
+	s.Inject(storetest.Fault{Op: "Rows", Call: 1})
 	if err := c.RunOnce(t.Context()); !errors.Is(err, errs.ErrUnavailable) {
 		t.Fatal(err)
 	}
