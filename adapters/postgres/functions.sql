@@ -425,7 +425,7 @@ $$;
 
 -- +goose StatementBegin
 -- Writes summaries, updates their tally and totals, and moves a cursor unless a_from equals a_to. It
--- returns what motcua.cursor does, and writes nothing unless that is 1.
+-- returns what motcua.cursor does, and writes nothing unless that is 1. s_case is in ascending order.
 create or replace function motcua.summarise(a_district bigint, a_reader text, a_from bigint, a_to bigint,
     s_case uuid[], s_seq bigint[], s_edition bigint[], s_again timestamptz[], s_procedure text[], s_state text[], s_outcome text[],
     s_unit text[], s_officer text[], s_month text[], s_due timestamptz[], s_late timestamptz[],
@@ -437,7 +437,7 @@ language plpgsql volatile security definer
 set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
 declare
     moved integer := 1;
-    -- The figures that enter the totals, with the sign 1, and those that leave them, with -1.
+    -- The figures that have changed, with how often each enters the totals or, if negative, leaves them.
     f_sign integer[];
     f_month text[];
     f_procedure text[];
@@ -452,20 +452,49 @@ begin
         moved := case when found then 1 else 4 end;
     end if;
     if moved = 1 then
-        with old as materialized (
-            select s.case_id, s.seq, s.counts_in, s.procedure, s.figures
-            from summary s where s.district_id = a_district and s.case_id = any (s_case)),
-        written as (
-            select n.case_id, n.counts_in, n.procedure, n.figures
-            from (select unnest(s_case) as case_id, unnest(s_seq) as seq, unnest(s_counts_in) as counts_in,
-                unnest(s_procedure) as procedure, unnest(s_figures) as figures) n
-            left join old o using (case_id) where o.seq is null or o.seq <= n.seq)
+        -- Nothing is joined by case, because the planner would expect few rows and compare every pair. width_bucket is a
+        -- binary search.
+        with old as materialized ( -- as it was before this statement, also where Citus runs the parts one by one
+            select s.procedure, s.month, s.unit, s.outcome, s.found, s.settled_at, s.late, s.counts_in, s.figures
+            from summary s where s.district_id = a_district and s.case_id = any (s_case) and s.seq <= s_seq[width_bucket(s.case_id, s_case)]),
+        kept as (
+            insert into summary as s (district_id, case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month,
+                due_at, late_at, settled_at, late, found, opened_at, changed_at, asked, received_at, figures, counts_in, counted_at, outline)
+            select a_district, unnest(s_case), unnest(s_seq), unnest(s_edition), unnest(s_again),
+                unnest(s_procedure), unnest(s_state), unnest(s_outcome), unnest(s_unit), unnest(s_officer), unnest(s_month),
+                unnest(s_due), unnest(s_late), unnest(s_settled), unnest(s_settled_late), unnest(s_found),
+                unnest(s_opened), unnest(s_changed), unnest(s_asked),
+                unnest(s_received), unnest(s_figures), unnest(s_counts_in), unnest(s_counted), unnest(s_outline)
+            on conflict (district_id, case_id) do update set seq = excluded.seq, edition = excluded.edition, again_at = excluded.again_at,
+                procedure = excluded.procedure, state = excluded.state, outcome = excluded.outcome,
+                unit = excluded.unit, officer = excluded.officer, month = excluded.month,
+                due_at = excluded.due_at, late_at = excluded.late_at,
+                settled_at = excluded.settled_at, late = excluded.late, found = excluded.found,
+                opened_at = excluded.opened_at, changed_at = excluded.changed_at, asked = excluded.asked,
+                received_at = excluded.received_at, figures = excluded.figures, counts_in = excluded.counts_in, counted_at = excluded.counted_at,
+                outline = excluded.outline
+            where s.seq <= excluded.seq
+            returning s.procedure, s.month, s.unit, s.outcome, s.found, s.settled_at, s.late, s.counts_in, s.figures),
+        signed as (
+            select 1 as sign, k.procedure, k.month, k.unit, k.outcome, k.found, k.settled_at, k.late, k.counts_in, k.figures from kept k
+            union all
+            select -1, o.procedure, o.month, o.unit, o.outcome, o.found, o.settled_at, o.late, o.counts_in, o.figures from old o),
+        counted as (
+            insert into tally as t (district_id, grouping_id, procedure, month, unit, outcome, found, cases, settled, late)
+            select a_district, g.id, case when g.procedure then c.procedure else '' end, case when g.month then c.month else '' end,
+                case when g.unit then c.unit else '' end, c.outcome, case when g.found then c.found else '' end, sum(c.cases), sum(c.settled), sum(c.late)
+            from (select n.procedure, n.month, n.unit, n.outcome, n.found, sum(n.sign)::integer as cases,
+                    sum(n.sign * (n.settled_at is not null)::integer)::integer as settled, sum(n.sign * n.late::integer)::integer as late
+                from signed n group by 1, 2, 3, 4, 5) c
+            cross join (values (0, false, false, false, true), (1, true, false, false, false), (2, true, true, true, true))
+                g (id, procedure, month, unit, found)
+            group by 1, 2, 3, 4, 5, 6, 7 having (sum(c.cases), sum(c.settled), sum(c.late)) <> (0, 0, 0)
+            on conflict on constraint tally_pkey do update set
+                cases = t.cases + excluded.cases, settled = t.settled + excluded.settled, late = t.late + excluded.late)
         select array_agg(f.sign), array_agg(f.counts_in), array_agg(f.procedure), array_agg(f.figures)
         into f_sign, f_month, f_procedure, f_figures
-        from (select 1 as sign, w.counts_in, w.procedure, w.figures from written w
-            union all
-            select -1, o.counts_in, o.procedure, o.figures from old o where o.case_id in (select w.case_id from written w)) f
-        where f.figures <> '';
+        from (select sum(n.sign)::integer as sign, n.counts_in, n.procedure, n.figures from signed n where n.figures <> ''
+            group by 2, 3, 4 having sum(n.sign) <> 0) f;
 
         if f_sign is not null then
             with added as (
@@ -490,43 +519,6 @@ begin
             insert into revision as r (district_id, month, number) select a_district, unnest(revised), 1
             on conflict on constraint revision_pkey do update set number = r.number + 1;
         end if;
-
-        with old as materialized ( -- as it was before this statement, also where Citus runs the parts one by one
-            select s.case_id, s.procedure, s.month, s.unit, s.outcome, s.found, s.settled_at, s.late
-            from summary s where s.district_id = a_district and s.case_id = any (s_case)),
-        kept as (
-            insert into summary as s (district_id, case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month,
-                due_at, late_at, settled_at, late, found, opened_at, changed_at, asked, received_at, figures, counts_in, counted_at, outline)
-            select a_district, unnest(s_case), unnest(s_seq), unnest(s_edition), unnest(s_again),
-                unnest(s_procedure), unnest(s_state), unnest(s_outcome), unnest(s_unit), unnest(s_officer), unnest(s_month),
-                unnest(s_due), unnest(s_late), unnest(s_settled), unnest(s_settled_late), unnest(s_found),
-                unnest(s_opened), unnest(s_changed), unnest(s_asked),
-                unnest(s_received), unnest(s_figures), unnest(s_counts_in), unnest(s_counted), unnest(s_outline)
-            on conflict (district_id, case_id) do update set seq = excluded.seq, edition = excluded.edition, again_at = excluded.again_at,
-                procedure = excluded.procedure, state = excluded.state, outcome = excluded.outcome,
-                unit = excluded.unit, officer = excluded.officer, month = excluded.month,
-                due_at = excluded.due_at, late_at = excluded.late_at,
-                settled_at = excluded.settled_at, late = excluded.late, found = excluded.found,
-                opened_at = excluded.opened_at, changed_at = excluded.changed_at, asked = excluded.asked,
-                received_at = excluded.received_at, figures = excluded.figures, counts_in = excluded.counts_in, counted_at = excluded.counted_at,
-                outline = excluded.outline
-            where s.seq <= excluded.seq
-            returning s.case_id, s.procedure, s.month, s.unit, s.outcome, s.found, s.settled_at, s.late),
-        change as (
-            select k.procedure, k.month, k.unit, k.outcome, k.found, 1 as cases,
-                (k.settled_at is not null)::integer as settled, k.late::integer as late from kept k
-            union all
-            select o.procedure, o.month, o.unit, o.outcome, o.found, -1, -(o.settled_at is not null)::integer, -o.late::integer
-            from old o where o.case_id in (select k.case_id from kept k))
-        insert into tally as t (district_id, grouping_id, procedure, month, unit, outcome, found, cases, settled, late)
-        select a_district, g.id, case when g.procedure then c.procedure else '' end, case when g.month then c.month else '' end,
-            case when g.unit then c.unit else '' end, c.outcome, case when g.found then c.found else '' end, sum(c.cases), sum(c.settled), sum(c.late)
-        from change c
-        cross join (values (0, false, false, false, true), (1, true, false, false, false), (2, true, true, true, true))
-            g (id, procedure, month, unit, found)
-        group by 1, 2, 3, 4, 5, 6, 7 having (sum(c.cases), sum(c.settled), sum(c.late)) <> (0, 0, 0)
-        on conflict on constraint tally_pkey do update set
-            cases = t.cases + excluded.cases, settled = t.settled + excluded.settled, late = t.late + excluded.late;
     end if;
     return moved;
 end
