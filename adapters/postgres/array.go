@@ -29,6 +29,15 @@ type array struct {
 	body     []byte // space for the header, followed by the encoded elements
 }
 
+// newArray returns an empty array that will probably have the given number of elements.
+func newArray(elem oid.Oid, length int) array {
+	size := 16 // a UUID, or a short text
+	if elem == oid.T_int8 || elem == oid.T_timestamptz {
+		size = 8
+	}
+	return array{elem: elem, sizeHint: (4 + size) * length}
+}
+
 // headerSize is the size in bytes of a binary array's header. The header has five 32-bit words: number of dimensions,
 // null flag, element type, length and lower bound.
 const headerSize = 5 * 4

@@ -28,7 +28,7 @@ func mayPrepare(statement string) bool {
 }
 
 var lookups = append([]string{
-	sqlRows, sqlMixedRows, sqlItemAndTables, sqlOneDistrict, sqlSearchAny, sqlWall,
+	sqlRows, sqlMixedRows, sqlMixedLoad, sqlItemAndTables, sqlOneDistrict, sqlSearchAny, sqlWall,
 }, sqlstore.Lookups...)
 
 // preparingConn is a connection that automatically prepares frequently used statements, so that the server does not

@@ -33,6 +33,7 @@ var crossing = map[string]string{
 	"sqlFillDirectory":    "a migration",
 	"SQLDirectory":        "never sent to Citus",
 	"sqlMixedRows":        "never sent to Citus",
+	"sqlMixedLoad":        "never sent to Citus",
 	"sqlLockedDistricts":  "never sent to Citus",
 }
 

@@ -170,6 +170,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		"sqlFollowers":        {"cases_follows", []any{district, id}},
 		"sqlDue":              {"cases_sweep", []any{district, at, id, at.Add(time.Hour), 5}},
 		"sqlMixedRows":        {"cases_pkey", []any{districts.bytes(), cases.bytes()}},
+		"sqlMixedLoad":        {"cases_pkey journal_pkey", []any{districts.bytes(), cases.bytes()}},
 		"sqlAllDistricts":     {head, nil},
 		"sqlOneDistrict":      {"district_pkey " + head, []any{district}},
 		"sqlSomeDistricts":    {"district_pkey " + head, []any{districts.bytes()}},

@@ -261,7 +261,7 @@ func (s *Store) Summarise(ctx context.Context, district, reader string, from, to
 
 	columns := make([]array, len(summaryTypes))
 	for i, elem := range summaryTypes {
-		columns[i] = array{elem: elem, sizeHint: typicalElement * len(rows)}
+		columns[i] = newArray(elem, len(rows))
 	}
 	for i := range rows {
 		putSummary(columns, &rows[i])

@@ -50,8 +50,8 @@ type Committer interface {
 	// at all. Send the same changes again. A change that had been committed then gets Replayed, or Conflict if it has
 	// no command id. Cancelling ctx stops the wait, but not necessarily the commit.
 	Commit(ctx context.Context, changes []Change) ([]Outcome, error)
-	// MixesDistricts reports whether the engine should combine several districts in one call of Commit or [Cases.Rows],
-	// because that is cheaper than one call per district.
+	// MixesDistricts reports whether the engine should combine several districts in one call of Commit, [Cases.Rows] or
+	// [Cases.Load], because that is cheaper than one call per district.
 	//
 	// In a combined call, one blocked district must not hold up the others. The call must instead fail with
 	// ErrUnavailable within about 200 ms, and the engine then retries each district separately.
@@ -62,8 +62,9 @@ type Committer interface {
 type Cases interface {
 	// Rows returns one row for each key, in the same order. The row is zero if there is no such case.
 	Rows(ctx context.Context, keys []Key) ([]Row, error)
-	// Load returns the row and the whole journal for each key, in the same order, using one read per district. If a key
-	// is repeated, its results may share one journal slice. Damage to one case does not fail the call; see [Loaded].
+	// Load returns the row and the whole journal for each key, in the same order, using at most one read per district.
+	// If a key is repeated, its results may share one journal slice. Damage to one case does not fail the call; see
+	// [Loaded].
 	Load(ctx context.Context, keys []Key) ([]Loaded, error)
 	// List returns at most q.Limit rows that match q, in ascending order of case id.
 	List(ctx context.Context, q Query) ([]Row, error)

@@ -307,7 +307,33 @@ func (r *Reader) loadInto(ctx context.Context, district string, cases map[uuid.U
 		return err
 	}
 
-	// Sort the unordered result, because addTo needs each case's own row first, and then its entries in sequence.
+	sortLoaded(rows)
+	for _, row := range rows {
+		row.addTo(cases[row.CaseID.UUID], district)
+	}
+	return nil
+}
+
+// LoadWith is like [Reader.Load], but reads all the cases with the given statement, whatever their districts. The
+// statement must return the columns of sqlLoad, and as "n" the position of the row's case in keys, counted from 1.
+func (r *Reader) LoadWith(
+	ctx context.Context, keys []store.Key, statement string, args ...any,
+) ([]store.Loaded, error) {
+	var rows []*loadedRow
+	if err := r.db.Select(ctx, &rows, statement, args...); err != nil {
+		return nil, err
+	}
+
+	sortLoaded(rows)
+	all := make([]store.Loaded, len(keys))
+	for _, row := range rows {
+		row.addTo(&all[row.Ordinal-1], keys[row.Ordinal-1].District)
+	}
+	return all, nil
+}
+
+// sortLoaded sorts rows as [loadedRow.addTo] needs them: each case's own row first, and then its entries in sequence.
+func sortLoaded(rows []*loadedRow) {
 	place := func(row *loadedRow) int64 {
 		if !row.IsEntry {
 			return math.MinInt64
@@ -315,11 +341,6 @@ func (r *Reader) loadInto(ctx context.Context, district string, cases map[uuid.U
 		return row.Seq
 	}
 	slices.SortFunc(rows, func(a, b *loadedRow) int { return cmp.Compare(place(a), place(b)) })
-
-	for _, row := range rows {
-		row.addTo(cases[row.CaseID.UUID], district)
-	}
-	return nil
 }
 
 // Dependents implements [store.Cases]. It returns the data that is stored alongside each case's journal, such as the

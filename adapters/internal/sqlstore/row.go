@@ -146,6 +146,7 @@ func (r *JournalRow) Record(district string) (store.Record, error) {
 // journal entry if IsEntry is true, and otherwise a row of the table "cases". A journal entry uses only the fields
 // CaseID and Seq of the embedded CaseRow.
 type loadedRow struct {
+	Ordinal int  `db:"n"` // see [Reader.LoadWith]
 	IsEntry bool `db:"is_entry"`
 	CaseRow
 	Position  int64  `db:"position"`

@@ -10,14 +10,13 @@ import (
 // maxLoaded is the maximum number of cases loaded in one batch. Larger batches take longer and gain nothing.
 const maxLoaded = 256
 
-// Loader reads cases from the store. It combines concurrent requests for the same district into one call. It is safe
-// for concurrent use.
+// Loader reads cases from the store. It combines concurrent requests into one call. It is safe for concurrent use.
 type Loader struct {
 	batcher doer[store.Key, store.Loaded]
 }
 
 // NewLoader returns a Loader that reads from s.
-func NewLoader(s store.Cases) *Loader {
+func NewLoader(s store.Store) *Loader {
 	load := func(ctx context.Context, jobs []*job[store.Key, store.Loaded], _ bool) error {
 		return loadCases(ctx, s, jobs)
 	}
@@ -25,6 +24,7 @@ func NewLoader(s store.Cases) *Loader {
 		maxBatch:   maxLoaded,
 		maxWorkers: 2,
 		minBacklog: minBacklog,
+		mixes:      s.MixesDistricts(),
 		call:       load,
 	}}
 }
