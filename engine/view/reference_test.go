@@ -202,6 +202,7 @@ var notInJSON = map[string]string{
 	"LinkedCase.Due":              "due, in the notice of the transfer",
 	"CaseDetail.NeedsReplacement": "the correction in the entry of the void",
 	"CaseDetail.Supervision":      "the entries of history, and findings",
+	"Option.Stays":                "the transitions of the procedure",
 	"Option.Named":                "concerned, in the same response",
 
 	"ApplicantNotification.NewsToRing": "topic, sent and rejected",
