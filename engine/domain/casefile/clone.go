@@ -15,6 +15,16 @@ func (c *Case) Clone() *Case {
 	return &clone
 }
 
+// Buffer holds the memory of one case, for a caller that makes many copies and needs only one at a time. The zero value
+// is ready for use.
+type Buffer struct{ c Case }
+
+// Clone is like [Case.Clone], but overwrites the copy that b returned last, and reserves no room for later entries.
+func (b *Buffer) Clone(c *Case) *Case {
+	b.c.CopyFrom(c)
+	return &b.c
+}
+
 // CopyFrom overwrites c with a copy of src. It is like [Case.Clone], but reuses the memory of c's slices to avoid
 // allocation. Afterwards, applying an entry to either case does not affect the other. The two share only data that is
 // never modified, such as Askers and the snapshots in [Child.Wait].

@@ -15,7 +15,7 @@ import (
 // The zero value is ready for use. Neither a Buffer nor its history is safe for concurrent use.
 type Buffer struct {
 	history   History
-	file      casefile.Case
+	file      casefile.Buffer
 	snapshots []*casefile.Case
 	used      int // the number of snapshots that history refers to
 	decision  *decider.Decision
@@ -27,13 +27,12 @@ func (b *Buffer) Of(
 	configLog ConfigLog, machine *procedure.Machine, entries []journal.Entry, until time.Time,
 	former ...*procedure.Machine,
 ) (*History, error) {
-	b.file.CopyFrom(&casefile.Case{})
 	b.used = 0
 
 	h := &b.history
 	*h = History{
 		ConfigLog: configLog, Machine: machine, Versions: append(h.Versions[:0], machine),
-		Case: &b.file, Entries: h.Entries[:0], buffer: b,
+		Case: b.file.Clone(&casefile.Case{}), Entries: h.Entries[:0], buffer: b,
 	}
 	return h.replay(entries, until, former)
 }

@@ -159,12 +159,13 @@ func (b *builder) finish(ctx context.Context, c *pageCase) {
 type pageCase struct {
 	id      uuid.UUID
 	row     *store.Row
-	file    casefile.Case
+	file    *casefile.Case
 	history *history.History
 	err     error
 
 	entries []journal.Entry // the entries that history points to
 	buffer  history.Buffer
+	stored  casefile.Buffer // the memory of file
 }
 
 // pageCases recycles the memory in which summaries are built, which is about 100 KB for an ordinary case.
@@ -194,7 +195,7 @@ func (b *builder) read(ctx context.Context, c *pageCase, stored *store.Loaded) e
 	}
 
 	c.history = hist
-	c.file.CopyFrom(hist.Case) // the stored state, before the due timers are fired below
+	c.file = c.stored.Clone(hist.Case) // the stored state, before the due timers are fired below
 
 	// The case's last entry may be later than b.now, if it was written after the caller read the clock.
 	return hist.FireTimers(calendar.Later(b.now, c.file.At))
@@ -291,7 +292,7 @@ func (b *builder) add(ctx context.Context, c *pageCase) error {
 
 	// Only a child case, a case that continues an earlier case (Follows) or a voided case can affect another case's
 	// summary; see [builder.dependents].
-	if file := &c.file; file.Parent.Case != "" || file.Follows != "" || file.Voided {
+	if file := c.file; file.Parent.Case != "" || file.Follows != "" || file.Voided {
 		b.files = append(b.files, file.Clone())
 	}
 	return nil
@@ -354,7 +355,7 @@ func (s *Summariser) provisionalSummary(
 // time at which it must next be refreshed. If a finding has arisen since the case's last entry, summaryOf first reports
 // it through b.flag.
 func (b *builder) summaryOf(ctx context.Context, c *pageCase) (store.Summary, error) {
-	state, file, hist := b.state, &c.file, c.history
+	state, file, hist := b.state, c.file, c.history
 	now := hist.Until
 	findings, nextFinding := finding.FindWithNext(state, hist)
 	// If a new finding cannot be reported, give up. The stored summary then stays outdated, so the case is tried again.

@@ -25,5 +25,5 @@ func (b *builder) announce(ctx context.Context, c *pageCase, found []finding.Fin
 	if len(news) == 0 {
 		return nil
 	}
-	return b.flag(ctx, &c.file)
+	return b.flag(ctx, c.file)
 }

@@ -53,8 +53,7 @@ func Resume(earlier *Journal, stored *store.Loaded) (*Journal, error) {
 	}
 	folded := new(*earlier)
 	folded.Entries = slices.Clip(earlier.Entries)
-	folded.Case = new(casefile.Case)
-	folded.Case.CopyFrom(earlier.Case)
+	folded.Case = new(casefile.Buffer).Clone(earlier.Case)
 	if err := folded.add(key, later); err != nil {
 		return nil, err
 	}
