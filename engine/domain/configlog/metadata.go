@@ -33,6 +33,9 @@ type Metadata struct {
 	Position  int64     `json:"position"`
 	Began     time.Time `json:"began"`
 	ChangedAt time.Time `json:"changed_at"`
+	// ListedSince is the time of the last change to Title, Continues, ContinuedBy, Province, OnlyOversees or HasLeft.
+	// It is zero in the metadata that releases before 0.12.0 stored.
+	ListedSince time.Time `json:"listed_since,omitzero"`
 
 	Continues    []string `json:"continues,omitempty"`
 	ContinuedBy  string   `json:"continued_by,omitempty"`
@@ -81,6 +84,9 @@ type Run struct {
 	Name string `json:"n"`
 	// Version is the version in force, or 0 if the district no longer runs the procedure.
 	Version int `json:"v,omitempty"`
+	// Since is when the district last began or ceased to run the procedure, in Unix microseconds. It is 0 if that was
+	// no later than [Metadata.ListedSince].
+	Since int64 `json:"s,omitempty"`
 }
 
 // Metadata returns a small summary of the district's configuration, for queries across all districts. The result's
@@ -124,11 +130,7 @@ func (s *State) Metadata() *Metadata {
 		meta.UnapprovedSince = s.LastSignOut().At.UTC()
 	}
 
-	codes, procedures := s.codesAndProceduresSince(meta.Began)
-	meta.Codes = codes
-	for _, name := range procedures {
-		meta.Runs = append(meta.Runs, Run{Name: name, Version: org.Version(name)})
-	}
+	meta.addHistory(s)
 	return meta
 }
 
@@ -144,22 +146,68 @@ func decidedUntil(cal *calendar.Calendar) time.Time {
 	return cal.Zone().At(firstUndecided, 0).UTC()
 }
 
-// codesAndProceduresSince returns every case number prefix that the district may have used, and the name of every
-// procedure that it has run. The prefixes are the district's id and its office codes. Both lists are sorted. began must
-// be the time of the first record in the configuration log.
-func (s *State) codesAndProceduresSince(began time.Time) (codes, procedures []string) {
-	codeSet := map[string]bool{s.District: true}
-	procedureSet := map[string]bool{}
-	for change := began; !change.IsZero(); {
+// addHistory sets the fields of m that depend on the district's earlier configurations: Codes, Runs and ListedSince.
+// m.Began must already be set.
+func (m *Metadata) addHistory(s *State) {
+	codes := map[string]bool{s.District: true}
+	runSince := map[string]time.Time{} // by procedure
+	listedSince := calendar.Later(m.Began, calendar.Later(s.titledAt, s.lastRelocation()))
+
+	before := s.Timeline.At(m.Began)
+	for change := m.Began; !change.IsZero(); {
 		after := change.Add(calendar.Tick) // a change takes effect just after its own timestamp
 		org := s.Timeline.At(after)
-		codeSet[cmp.Or(org.Code(), s.District)] = true
-		for _, name := range org.Procedures() {
-			procedureSet[name] = true
+		codes[cmp.Or(org.Code(), s.District)] = true
+		if !isListedAlike(before, org) {
+			listedSince = calendar.Later(listedSince, change)
 		}
-		change = s.Timeline.NextChange(after)
+		for _, name := range slices.Concat(before.Procedures(), org.Procedures()) {
+			if _, hasRun := runSince[name]; !hasRun || (before.Version(name) == 0) != (org.Version(name) == 0) {
+				runSince[name] = change
+			}
+		}
+		before, change = org, s.Timeline.NextChange(after)
 	}
-	return slices.Sorted(maps.Keys(codeSet)), slices.Sorted(maps.Keys(procedureSet))
+
+	m.Codes = slices.Sorted(maps.Keys(codes))
+	m.ListedSince = listedSince.UTC()
+	for _, name := range slices.Sorted(maps.Keys(runSince)) {
+		run := Run{Name: name, Version: s.Timeline.Latest().Version(name)}
+		if runSince[name].After(listedSince) {
+			run.Since = runSince[name].UnixMicro()
+		}
+		m.Runs = append(m.Runs, run)
+	}
+}
+
+// isListedAlike reports whether a and b agree in the fields that [Metadata.ListedSince] covers.
+func isListedAlike(a, b *organisation.View) bool {
+	hasSameMergers := a.ContinuedBy() == b.ContinuedBy() && slices.Equal(a.Continues(), b.Continues())
+	return hasSameMergers && a.Province() == b.Province() && a.OnlyOversees() == b.OnlyOversees()
+}
+
+// lastRelocation returns the time at which [State.HasLeft] last changed, or the zero time if it never did.
+func (s *State) lastRelocation() (at time.Time) {
+	hasLeft := false
+	for _, epoch := range s.epochs {
+		if hasLeft != (epoch.Cause == Left) {
+			hasLeft, at = !hasLeft, epoch.At
+		}
+	}
+	return at
+}
+
+// OfferedSince returns the time of the last change that decides whether, and under which title, a form offers the
+// district as a choice. It covers the fields named at [Metadata.ListedSince], and whether the district runs procedure,
+// which may be "". A form as of a later time can use m, and need not replay the district's log.
+func (m *Metadata) OfferedSince(procedure string) time.Time {
+	if m.ListedSince.IsZero() {
+		return m.ChangedAt
+	}
+	if since := m.Run(procedure).Since; since != 0 {
+		return time.UnixMicro(since)
+	}
+	return m.ListedSince
 }
 
 // Run returns the name and current version of a procedure in the district. It returns the zero Run if the district has

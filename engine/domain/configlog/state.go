@@ -54,6 +54,7 @@ type State struct {
 	names         Names                // salted hashes of the officers' current names
 	namings       map[string][]naming  // each officer's name changes, oldest first
 
+	titledAt    time.Time // the time of the latest record of TitleKind
 	withdrawals []Withdrawal
 	schedule    Schedule
 	overrides   string // the district's own changes to the latest calendar; see Record.Overrides
@@ -210,6 +211,7 @@ func (s *State) apply(rec *Record) (isFact bool, reason i18n.Text) {
 	case NamesKind, LoginsKind:
 		return false, s.addNames(rec)
 	case TitleKind:
+		s.titledAt = rec.At
 		return false, s.setTitle(rec.Body)
 	case WithdrawalKind:
 		return false, s.addWithdrawal(rec)

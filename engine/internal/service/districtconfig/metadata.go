@@ -3,6 +3,7 @@ package districtconfig
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
@@ -19,6 +20,18 @@ import (
 // For a query about a past time, it returns the metadata as it was then, and omits districts that did not exist yet.
 // Any error then fails the whole call.
 func (svc *Service) ListMetadata(ctx context.Context, districts []store.District) ([]*configlog.Metadata, error) {
+	return svc.listMetadata(ctx, districts, anyChange)
+}
+
+// A lastChange returns the time of a district's last change that matters to the caller. For a query about the past,
+// only the fields that it covers are then as they were. The others may be as they are today.
+type lastChange func(today *configlog.Metadata) time.Time
+
+func anyChange(today *configlog.Metadata) time.Time { return today.ChangedAt }
+
+func (svc *Service) listMetadata(
+	ctx context.Context, districts []store.District, changedAt lastChange,
+) ([]*configlog.Metadata, error) {
 	if svc.Present == nil {
 		all, err := svc.Node.Districts.ListMetadata(ctx, districts)
 		return all, errmap.Wrap(err)
@@ -41,7 +54,7 @@ func (svc *Service) ListMetadata(ctx context.Context, districts []store.District
 		if existed := meta.Began.Before(then); !existed {
 			continue
 		}
-		if hasChanged := !meta.ChangedAt.Before(then); hasChanged {
+		if hasChanged := !changedAt(meta).Before(then); hasChanged {
 			state, err := svc.Node.ConfigLogs.Peek(ctx, meta.District)
 			if err != nil {
 				return nil, errmap.Wrap(err)
@@ -56,8 +69,10 @@ func (svc *Service) ListMetadata(ctx context.Context, districts []store.District
 // LineageMetadata is like [Service.ListMetadata], but omits districts that were merged into another.
 func (svc *Service) LineageMetadata(ctx context.Context, districts []store.District) ([]*configlog.Metadata, error) {
 	all, err := svc.ListMetadata(ctx, districts)
-	return slices.DeleteFunc(all, func(meta *configlog.Metadata) bool { return meta.ContinuedBy != "" }), err
+	return slices.DeleteFunc(all, isMergedAway), err
 }
+
+func isMergedAway(meta *configlog.Metadata) bool { return meta.ContinuedBy != "" }
 
 // AllMetadata returns the metadata of all districts, sorted by id. It omits districts that were merged into another,
 // and fails if any district cannot be read.
@@ -71,11 +86,16 @@ func (svc *Service) AllMetadata(ctx context.Context) ([]*configlog.Metadata, err
 
 // ReachableMetadata is like [Service.AllMetadata], but omits unreachable districts instead of failing.
 func (svc *Service) ReachableMetadata(ctx context.Context) ([]*configlog.Metadata, error) {
+	return svc.reachableMetadata(ctx, anyChange)
+}
+
+func (svc *Service) reachableMetadata(ctx context.Context, changedAt lastChange) ([]*configlog.Metadata, error) {
 	logs, err := svc.Node.Districts.Logs(ctx)
 	if _, err := directory.Missing(err); err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	return svc.LineageMetadata(ctx, logs)
+	all, err := svc.listMetadata(ctx, logs, changedAt)
+	return slices.DeleteFunc(all, isMergedAway), err
 }
 
 // LogsWithCode speeds up a search by case number. A case number begins with the code of the office that issued it, so

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/configlog"
@@ -130,7 +131,7 @@ func (svc *Service) AddDistrictChoices(
 	if err != nil {
 		return err
 	}
-	choices, err := svc.districtChoices(ctx, own, lang, func(*configlog.Metadata) bool { return true })
+	choices, err := svc.districtChoices(ctx, own, lang, nil)
 	if err != nil {
 		return err
 	}
@@ -149,16 +150,23 @@ func (svc *Service) AddDistrictChoices(
 // districtChoices returns the districts that a form can offer, sorted by title. The candidates are the given district
 // (or its successor after a merger) and the other districts of its province.
 //
-// A candidate is omitted if the filter function rejects it, or if it is unreachable. Districts that only oversee other
-// districts are omitted too, because they handle no cases.
+// A candidate is omitted if it is unreachable, or if transferred is not nil and the candidate may not receive that
+// case. Districts that only oversee other districts are omitted too, because they handle no cases.
 func (svc *Service) districtChoices(
-	ctx context.Context, own string, lang i18n.Lang, keep func(*configlog.Metadata) bool,
+	ctx context.Context, own string, lang i18n.Lang, transferred *casefile.Case,
 ) ([]view.Choice, error) {
 	lineage, org, err := svc.LineageOf(ctx, own)
 	if err != nil {
 		return nil, err
 	}
-	all, err := svc.ReachableMetadata(ctx)
+	// Most changes, such as a new version of a procedure, do not affect the choices. A query about the past would
+	// otherwise replay the log of every district that has changed since.
+	all, err := svc.reachableMetadata(ctx, func(today *configlog.Metadata) time.Time {
+		if transferred == nil {
+			return today.OfferedSince("")
+		}
+		return today.OfferedSince(transferred.Procedure)
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -167,7 +175,8 @@ func (svc *Service) districtChoices(
 	for _, other := range all {
 		// Two districts without a province are not in the same province. Such a district can still choose itself.
 		isOfProvince := other.Province != "" && other.Province == org.Province()
-		if (other.District == lineage || isOfProvince) && !other.OnlyOversees && keep(other) {
+		isSuitable := !other.OnlyOversees && (transferred == nil || mayReceive(other, transferred))
+		if (other.District == lineage || isOfProvince) && isSuitable {
 			title := cmp.Or(other.Title.In(lang), other.District)
 			choices = append(choices, view.Choice{Value: other.District, Title: title})
 		}
@@ -220,9 +229,7 @@ func (svc *Service) AddTransferChoices(
 		return nil
 	}
 
-	choices, err := svc.districtChoices(ctx, file.District, lang, func(other *configlog.Metadata) bool {
-		return mayReceive(other, file)
-	})
+	choices, err := svc.districtChoices(ctx, file.District, lang, file)
 	field.Choices = choices
 	return err
 }

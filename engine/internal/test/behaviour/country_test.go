@@ -216,6 +216,7 @@ func TestAuditDetectsDistrictMetadataThatDiffersFromConfigLog(t *testing.T) {
 	// different or an additional value, kv.Metadata needs a new kind.
 	const stored = `{"district":"ward-1","title":{"vi":"Xã số 1","en":"Ward number 1"},` +
 		`"position":11,"began":"1970-01-01T00:00:00.000001Z","changed_at":"1970-01-01T00:00:00.000001Z",` +
+		`"listed_since":"1970-01-01T00:00:00.000001Z",` +
 		`"decided_until":"2026-12-31T17:00:00Z","codes":["ward-1"],"overseers":{"auditor":["ward-0:office"]},"bound":["ward-0"],` +
 		`"runs":[{"n":"permit","v":1}],"login_marks":"84S/eZQ5kPk="}`
 	if string(value) != stored {
@@ -223,6 +224,7 @@ func TestAuditDetectsDistrictMetadataThatDiffersFromConfigLog(t *testing.T) {
 	}
 	for old, altered := range map[string]string{
 		"ward-0:office": "ward-0:desk",                      // an auditor
+		`"v":1`:         `"v":1,"s":5`,                      // when it began to run a procedure
 		"84S/":          "AAAA",                             // a login
 		"Xã số 1":       "Xã số 2",                          // the title
 		`"codes":`:      `"continued_by":"ward-0","codes":`, // hides it at sign-in
