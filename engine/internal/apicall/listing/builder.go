@@ -30,6 +30,7 @@ type builder struct {
 	order       store.Order
 	descending  bool
 	exactFirst  bool              // list the exact matches of Query.Text before the other cases
+	ranksParts  bool              // after the exact matches, list those with the diacritical marks of Query.Text
 	logCount    int               // the number of districts whose cases are merged
 	search      store.SearchTerms // the parsed Query.Text, or else one value from Query.Values
 	spaced      store.SearchTerms // the parsed Query.Text, with spaces for its apostrophes and hyphens
@@ -109,8 +110,17 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 		}
 	}
 
+	b.prepareRanking()
+	if err := b.sortLoaded(ctx, 0); err != nil {
+		return err
+	}
+	return b.merge(ctx, yield)
+}
+
+// sortLoaded puts b.loaded in list order. The cases from index firstNew on have not been ranked yet.
+func (b *builder) sortLoaded(ctx context.Context, firstNew int) error {
 	if b.exactFirst {
-		if err := b.rankMatches(ctx); err != nil {
+		if err := b.rankMatches(ctx, b.loaded[firstNew:]); err != nil {
 			return err
 		}
 	}
@@ -123,8 +133,7 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 		return isOnEarlierPage || !b.matchesQuery(&item)
 	})
 	slices.SortFunc(b.loaded, func(x, y Item) int { return b.compare(x.position, y.position) })
-
-	return b.merge(ctx, yield)
+	return nil
 }
 
 // collect finds the cases that may match the query. It puts some directly in b.loaded, and adds to b.streams the

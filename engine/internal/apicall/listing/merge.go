@@ -116,6 +116,9 @@ func (b *builder) next(ctx context.Context) (first Item, ok bool, err error) {
 
 	var from *summaryStream // stays nil if the first item is in b.loaded
 	for _, stream := range b.streams {
+		if ok && first.rank > stream.maxRank { // do not read a stream that cannot come first
+			continue
+		}
 		if err := stream.fill(ctx, b.Store); err != nil {
 			return first, false, err
 		}
@@ -130,6 +133,11 @@ func (b *builder) next(ctx context.Context) (first Item, ok bool, err error) {
 	}
 
 	switch {
+	case from != nil && from.maxRank > 0:
+		if err := b.loadRanked(ctx, from); err != nil {
+			return Item{}, false, err
+		}
+		return b.next(ctx)
 	case from != nil:
 		from.positions = from.positions[1:]
 	case ok:

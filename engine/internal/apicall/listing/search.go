@@ -52,6 +52,13 @@ func (b *builder) collectByText(ctx context.Context, district string) error {
 		return b.collectBesides(ctx, district, append(confidential, exact...))
 	}
 
+	// Do not load all the matches for a page that shows only some. A query about the past has few current summaries,
+	// and the summaries would find confidential cases by a number.
+	if len(ids) > b.batchSize() && !b.IsPast && b.search.NumberEnd.Count == 0 {
+		b.directBudget -= len(ids)
+		return b.collectRanked(ctx, district, confidential)
+	}
+
 	ids, err = b.withoutConfidentialNumbers(ctx, district, ids)
 	if err != nil {
 		return err
@@ -71,78 +78,6 @@ func (b *builder) collectByText(ctx context.Context, district string) error {
 	}
 	// The cases that withKeyed added can exceed the budget, and a store accepts no negative limit.
 	b.directBudget = max(0, b.directBudget-(len(b.loaded)-loadedBefore))
-	return nil
-}
-
-// findExactMatches returns the cases of a district that have the whole name in Query.Text, if they are to be listed
-// first. It is needed when a search has too many matches to load, because the store cannot sort by exactness.
-//
-// If even the exact matches may be too many, findExactMatches clears b.exactFirst. An arbitrary part of them would
-// otherwise push the newest cases off the first pages.
-func (b *builder) findExactMatches(ctx context.Context, district string) (exact []uuid.UUID, err error) {
-	if !b.exactFirst {
-		return nil, nil
-	}
-
-	// The store sorts by the matching value, so a whole name comes before the longer names that begin with it.
-	letters := b.search.Prefixes[0]
-	ids, err := b.Store.Search(ctx, district, letters, snapshot.PageSize)
-	if err != nil {
-		return nil, errmap.Wrap(err)
-	}
-	if len(ids) == 0 {
-		return nil, nil
-	}
-	private, err := b.Store.Private(ctx, district, ids)
-	if err != nil {
-		return nil, errmap.Wrap(err)
-	}
-
-	if len(ids) == snapshot.PageSize && record.HasSearchText(private[len(ids)-1], []string{letters}) {
-		b.exactFirst = false
-		return nil, nil
-	}
-	for i, id := range ids {
-		if record.HasName(private[i], b.query.Text) {
-			exact = append(exact, id)
-		}
-	}
-	return exact, nil
-}
-
-// rankMatches sets [view.ListedCase.SearchRank] for the cases in b.loaded. It compares only the values that the caller
-// may read, because the order would otherwise reveal the others.
-//
-// A part of a name counts only if all matches are loaded. The cases in b.streams cannot be ranked, and an arbitrary few
-// must not come before the newest.
-func (b *builder) rankMatches(ctx context.Context) error {
-	if err := b.read.LoadPrivate(ctx, LoadedCases(b.loaded)); err != nil {
-		return err
-	}
-
-	for i := range b.loaded {
-		item := &b.loaded[i]
-		m, file := item.Case.Machine, item.Case.File
-		values := record.FieldSearchValues(m, file.Data)
-		mayRead, err := b.rights.MayRead(ctx, m, file)
-		if err != nil {
-			return err
-		}
-		if mayRead {
-			personal, err := b.personalSearchValues(ctx, item)
-			if err != nil {
-				return err
-			}
-			values = append(values, personal...)
-		}
-		switch {
-		case record.HasName(values, b.query.Text):
-			item.rank = 2
-		case len(b.streams) == 0 && record.HasMarkedWords(values, b.query.Text):
-			item.rank = 1
-		}
-		item.View.SearchRank = item.rank
-	}
 	return nil
 }
 

@@ -22,6 +22,9 @@ type summaryStream struct {
 	matches   func(*store.Summary) bool // the filters that the store cannot apply
 	positions []position                // the cases that have been read, but not yet merged into the list
 	more      bool                      // the store may have another page
+	// maxRank is the highest rank in a search that a case of the stream can have. If it is not 0, a case's real position
+	// is known only after loading it; see [builder.loadRanked].
+	maxRank int
 	// count, if not nil, is offered each included case. The stream yields only those for which it returns false.
 	count func(*store.Summary) bool
 }
@@ -48,7 +51,8 @@ func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 			key := page[i].PageKey(s.Order)
 			s.After = &key
 			if s.includes(&page[i]) && (s.count == nil || !s.count(&page[i])) {
-				s.positions = append(s.positions, position{at: key.At, log: s.District, id: key.Case.String()})
+				best := position{at: key.At, log: s.District, id: key.Case.String(), rank: s.maxRank}
+				s.positions = append(s.positions, best)
 			}
 		}
 

@@ -92,6 +92,9 @@ func HasName(private []store.PrivateValue, name string) bool {
 	return false
 }
 
+// HasMarks reports whether text has any diacritical marks.
+func HasMarks(text string) bool { return marksOf(text) != "" }
+
 // HasMarkedWords reports whether one of a case's indexed texts has every word of part, with the same diacritical marks.
 // It returns false if part has no marks, because people often leave them out. private is as for [SpacedSearchValues].
 func HasMarkedWords(private []store.PrivateValue, part string) bool {
