@@ -1,11 +1,11 @@
 package httpapi
 
 import (
-	"net/http"
 	"reflect"
 
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/domain/casefile"
 )
 
@@ -20,7 +20,7 @@ var JSONFields = jsonFields
 
 // SchemaTypes returns the Go type behind each schema of an object, by the schema's name.
 func SchemaTypes() (map[string]reflect.Type, error) {
-	s := &server{mux: http.NewServeMux()}
+	s := &server{mux: new(web.Mux)}
 	s.api = humago.NewWithPrefix(s.mux, apiPrefix, s.humaConfig())
 	for i := range operations {
 		operations[i].mount(s, operations[i].describe(s))

@@ -85,7 +85,7 @@ type server struct {
 	Config
 	engine       *engine.Engine
 	checkpointer *audit.Checkpointer
-	mux          *http.ServeMux
+	mux          *web.Mux
 	api          huma.API
 	// openID is nil unless Config.OpenID is set, and applicantOpenID is nil unless Config.ApplicantOpenID is set.
 	openID, applicantOpenID *openIDClient
@@ -116,7 +116,7 @@ func New(eng *engine.Engine, config Config) (http.Handler, error) {
 		Config:       config,
 		engine:       eng,
 		checkpointer: audit.NewCheckpointer(eng),
-		mux:          http.NewServeMux(),
+		mux:          new(web.Mux),
 		origins:      http.NewCrossOriginProtection(),
 		tails:        tails{all: map[tailKey]*tail{}},
 
@@ -142,7 +142,7 @@ func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	srv.mountSignIn()
 	srv.mountApplicantSignIn()
 
-	return srv.protect(srv.authenticate(http.HandlerFunc(srv.route))), nil
+	return web.Router{Handler: srv.protect(srv.authenticate(http.HandlerFunc(srv.route))), Mux: srv.mux}, nil
 }
 
 // addProviders creates the OpenID Connect clients for officers and for applicants, if they are configured.

@@ -45,7 +45,7 @@ func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	config.Log = web.Logger(config.Log)
 	s := &server{Config: config, engine: eng}
 
-	mux := http.NewServeMux()
+	mux := new(web.Mux)
 	mux.HandleFunc("GET "+styleURL(), serveAsset("text/css", styleSheet()))
 	mux.HandleFunc("GET "+scriptURL(), serveAsset("text/javascript", formScript))
 	mux.Handle("/", s.handle(func(*request) error { return errNoPage }))
@@ -64,7 +64,7 @@ func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	mux.Handle("GET /public/cases/{case}/papers/{id}", s.handleCase((*request).showPaper))
 	mux.Handle("GET /public/cases/{case}/actions/{id}", s.handleCase((*request).act))
 	mux.Handle("POST /public/cases/{case}/actions/{id}", s.handleCase((*request).act))
-	return behindHTTPAPI(mux), nil
+	return web.Router{Handler: behindHTTPAPI(mux), Mux: mux}, nil
 }
 
 // behindHTTPAPI wraps a handler so that it rejects any request that has not passed through package httpapi, which gives

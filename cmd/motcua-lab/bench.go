@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os/exec"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -23,8 +24,10 @@ func benchCmd(app *cli.App) *cobra.Command {
 			"Each ratio is the engine's rate divided by the ceiling of the same round. The report gives the " +
 			"median,\nlowest and highest ratio.\n\nWithout --db, a temporary SQLite file and a temporary PostgreSQL " +
 			"server are used; PostgreSQL must be\ninstalled. With --db postgres://…, that database is measured, " +
-			"and must be empty.\n\nWith --city, only motcua serve is measured, with 4 callers, unless you also give " +
-			"--districts\nor --callers. With --wards, it is measured with single requests."),
+			"and must be empty.\n\nWith --http, only transitions through motcua serve are measured, with 4 callers, unless you " +
+			"also give\n--districts or --callers.\n\nWith --reads, every page, every GET route of the API and every " +
+			"command that only reads is measured on\nSQLite, with 5 and 50 weeks of cases and with 3 and 130 wards. " +
+			"The report gives processor time, memory\nand their growth, the worst first. This needs Linux."),
 		Example: "  motcua-lab bench\n" +
 			"  motcua-lab bench --store postgres --districts 20 --time 5s --json\n" +
 			"  motcua-lab bench --store postgres --districts 20 --timers\n" +
@@ -32,9 +35,9 @@ func benchCmd(app *cli.App) *cobra.Command {
 			"  motcua-lab bench --subscriber --time 3s\n" +
 			"  motcua-lab bench --audit 100000\n" +
 			"  motcua-lab bench --life 8\n" +
-			"  motcua-lab bench --years 5 --program ./motcua\n" +
-			"  motcua-lab bench --store postgres --wards 3300 --program ./motcua\n" +
-			"  motcua-lab bench --city 6000000 --program ./motcua",
+			"  motcua-lab bench --store postgres --http --program ./motcua\n" +
+			"  motcua-lab bench --reads samples --program ./motcua\n" +
+			"  motcua-lab bench --reads samples --only '^/city'",
 		Args: cobra.NoArgs,
 	}
 
@@ -88,9 +91,10 @@ func (b *benchFlags) declare(flags cli.Flags) {
 	flags.Range(&b.Cases, 512, cli.Unlimited, "--cases N", "Spread the transitions over N cases")
 	flags.Range(&b.History, 0, cli.Unlimited, "--history N", "Before measuring, fill the database with N journal entries of closed cases")
 
-	flags.Add(&b.City, "--city N", "Measure motcua serve on a city of 120 districts with N past cases")
-	flags.Range(&b.Wards, 0, cli.Unlimited, "--wards N", "Measure the first requests and the memory of motcua serve with N wards")
-	flags.Add(&b.Program, "--program FILE", "With --city, --wards or --years, run this motcua executable as the server")
+	flags.Add(&b.HTTP, "--http", "Measure transitions through motcua serve")
+	flags.Add(&b.Reads, "--reads FOLDER", "Measure only pages, GET routes and reading commands; keep their databases in this folder for the next run")
+	flags.Add(&b.Only, "--only REGEXP", "With --reads, measure only the URLs and commands that match")
+	flags.Add(&b.Program, "--program FILE", "With --http or --reads, run this motcua executable")
 
 	// A district can issue 9,999 case numbers a day. At 20 entries per case, the maximum uses 9,000 numbers. That
 	// leaves enough for the 600 cases that the checkpoint benchmark adds.
@@ -107,28 +111,26 @@ func (b *benchFlags) declare(flags cli.Flags) {
 
 	// Require two weeks: the last week is measured, and an earlier week must fill the city with open cases.
 	flags.Range(&b.Life, 2, 52, "--life N", "Measure only the cost of a case from opening to end, and of an audit, in a sample city of N weeks on PostgreSQL")
-	// The simulated history ends in 2026, and the calendar begins in 2020.
-	flags.Range(&b.Years, 1, 6, "--years N", "Only compare motcua serve on a ward with N years of history and a ward with three months (PostgreSQL, 5,000 cases a year)")
 }
 
 // resolve fills in the rest of b.Options after the command line has been parsed. It parses the comma-separated lists,
 // and applies the defaults that depend on other flags. The callback reports whether a flag was on the command line.
 func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err error) {
-	if b.City > 0 && !given("callers") {
+	if b.HTTP && !given("callers") {
 		b.callerList = "4" // callers never pause, so four already produce more load than a real city
 	}
 	if b.River != "" && b.Tasks == 0 {
 		return cli.BadInput("--river needs --tasks")
 	}
-	if b.Years > 0 && given("db") {
-		return cli.BadInput("--years starts two databases of its own; leave out --db")
+	if b.Only != "" && b.Reads == "" {
+		return cli.BadInput("--only needs --reads")
 	}
-	if b.Years > 0 && !given("cases") {
-		b.Cases = 5000 // with --years, Cases is per year, and the help for --years promises this number
+	if b.Reads != "" && (given("db") || given("store")) {
+		return cli.BadInput("--reads makes its own SQLite databases; leave out --db and --store")
 	}
 
 	// The default throughput benchmark runs only if b.Districts is filled in. Leave it empty if the user chose another
-	// benchmark, unless --districts asks for both. (With --years or --life, bench.Run ignores it anyway.)
+	// benchmark, unless --districts asks for both. (With --reads or --life, bench.Run ignores it anyway.)
 	hasOtherBenchmark := b.startsServer() || b.Audit != 0 || b.Subscriber || b.Tasks != 0
 	if !hasOtherBenchmark || given("districts") {
 		if b.Districts, err = parseNumbers("--districts", b.districtList, 1, 1000); err != nil {
@@ -153,12 +155,14 @@ func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err er
 	return nil
 }
 
-// check validates --time and --city, whose limits are not simple ranges. A city needs at least 120 past cases, one for
-// each of its districts. If a benchmark needs the motcua program, check also verifies that the program exists.
+// check validates --time and --only. If a benchmark needs the motcua program, check also verifies that the program
+// exists.
 func (b *benchFlags) check() error {
-	isCityTooSmall := b.City != 0 && b.City < 120
-	if b.Time < 10*time.Millisecond || isCityTooSmall {
-		return cli.BadInput("--time must be at least 10ms, and --city must be 0 or at least 120")
+	if b.Time < 10*time.Millisecond {
+		return cli.BadInput("--time must be at least 10ms")
+	}
+	if _, err := regexp.Compile(b.Only); err != nil {
+		return cli.BadInput("--only must be a regular expression, such as ^/city, not %q", b.Only)
 	}
 
 	if b.startsServer() { // fail now, not after minutes of filling the database
@@ -170,7 +174,7 @@ func (b *benchFlags) check() error {
 }
 
 // startsServer reports whether a selected benchmark runs `motcua serve`.
-func (b *benchFlags) startsServer() bool { return b.City > 0 || b.Wards > 0 || b.Years > 0 }
+func (b *benchFlags) startsServer() bool { return b.HTTP || b.Reads != "" }
 
 // parseNumbers parses a comma-separated list of integers, such as "1,20,200". Each integer must be in the range [least,
 // most]. The flag's name is used only in the error message.

@@ -71,8 +71,10 @@ func TestBenchRejectsInvalidFlags(t *testing.T) {
 		{"--history", "-1"},
 		{"--life", "1"},
 		{"--timers", "--storm", "1"},
-		{"--city", "5"},
-		{"--city", "1200", "--program", "none"},
+		{"--http", "--program", "none"},
+		{"--only", "city"},
+		{"--reads", "samples", "--only", "("},
+		{"--reads", "samples", "--store", "postgres"},
 		{"--db", "bench.db"},
 		{"extra"},
 	} {

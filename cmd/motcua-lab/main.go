@@ -6,7 +6,7 @@
 //
 //	motcua-lab simulate --score
 //	motcua-lab bench --store postgres
-//	motcua-lab bench --city 6000000 --program ./motcua
+//	motcua-lab bench --reads samples --program ./motcua
 //
 // motcua-lab has the same global flags and exit statuses as motcua.
 //

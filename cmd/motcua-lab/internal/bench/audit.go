@@ -163,7 +163,7 @@ func measureOneAudit(
 
 	// Reset the peak, so that it excludes the memory that was used to fill the database.
 	debug.FreeOSMemory()
-	resetPeakMemory()
+	resetPeakMemory(os.Getpid())
 
 	var rates, floors, ratios, cpu []float64
 	for range rounds {

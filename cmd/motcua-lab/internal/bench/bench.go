@@ -25,10 +25,10 @@ import (
 	"time"
 )
 
-// Options selects the benchmarks that [Run] runs, and their sizes. Districts, Callers, Time, Rounds and Cases have
-// defaults.
+// Options selects the benchmarks that [Run] runs, and their sizes. Districts, Callers, Time, Rounds, Cases and the
+// sizes for Reads have defaults.
 //
-// By default, Run measures transitions per second. Setting City, Wards, Audit, Subscriber or Tasks runs that
+// By default, Run measures transitions per second. Setting HTTP, Audit, Subscriber or Tasks runs that
 // benchmark instead, unless Districts is set too.
 type Options struct {
 	// Stores lists the kinds of database to measure: "sqlite" and "postgres".
@@ -45,13 +45,10 @@ type Options struct {
 	Cases int
 	// History is the number of journal entries of ended cases to write before measuring.
 	History int
-	// City, if not 0, measures the server on a city with that many past cases; see [ServerResult].
-	//
-	// Program is the path of the motcua binary. The City, Wards and Years benchmarks start it as their server.
-	City    int
+	// HTTP measures transitions through the server; see [ServerResult].
+	HTTP bool
+	// Program is the path of the motcua binary, which the HTTP and Reads benchmarks run.
 	Program string
-	// Wards, if not 0, measures the server's first requests with that many districts; see [CountryResult].
-	Wards int
 	// Pending, if not 0, measures timers. It is the number of cases with a distant deadline, and Storm is the number
 	// that fall due at once; see [TimerResult].
 	Pending, Storm int
@@ -67,9 +64,11 @@ type Options struct {
 	// Life, if not 0, simulates a city on PostgreSQL for that many weeks, to measure the total cost of a case; see
 	// [LifeResult]. It must be at least 2. No other benchmark runs.
 	Life int
-	// Years, if not 0, measures the server on a district with that many years of history and Cases cases per year; see
-	// [YearsResult]. It starts two PostgreSQL servers, so URL must be "". No other benchmark runs.
-	Years int
+	// Reads, if not "", measures every read whose name matches the regular expression Only; see [ReadsResult]. It is the
+	// folder for the databases, which a later run uses again. It needs Linux. No other benchmark runs.
+	Reads, Only string
+	// ReadWeeks and ReadWards list the sizes of those databases, smallest first. Every combination is measured.
+	ReadWeeks, ReadWards []int
 	// Progress, if set, is called with the number of finished steps and the total number of steps.
 	Progress func(done, of int)
 }
@@ -79,12 +78,15 @@ type Options struct {
 const ceilingCallers = 16
 
 func (o Options) withDefaults() Options {
-	hasOtherBenchmark := o.City != 0 || o.Wards != 0 || o.Audit != 0 || o.Subscriber || o.Tasks != 0
+	hasOtherBenchmark := o.HTTP || o.Audit != 0 || o.Subscriber || o.Tasks != 0
 	if len(o.Districts) == 0 && !hasOtherBenchmark {
 		o.Districts = []int{1, 20, 200}
 	}
 	if len(o.Callers) == 0 {
 		o.Callers = []int{1, 16, 64, 256}
+	}
+	if len(o.ReadWeeks) == 0 {
+		o.ReadWeeks, o.ReadWards = []int{5, 50}, []int{3, 130}
 	}
 
 	o.Time = cmp.Or(o.Time, time.Second)
@@ -103,11 +105,10 @@ type Report struct {
 	Timers      []TimerResult      `json:"timers,omitempty"`
 	Served      []ServerResult     `json:"served,omitempty"`
 	Audits      []AuditResult      `json:"audits,omitempty"`
-	Country     []CountryResult    `json:"country,omitempty"`
 	Subscribers []SubscriberResult `json:"subscribers,omitempty"`
 	Tasks       []TaskResult       `json:"tasks,omitempty"`
 	Life        *LifeResult        `json:"life,omitempty"`
-	Years       *YearsResult       `json:"years,omitempty"`
+	Reads       *ReadsResult       `json:"reads,omitempty"`
 }
 
 // Row is the throughput and cost of one configuration in the default benchmark. Contender says what was measured:
@@ -163,10 +164,10 @@ func Run(ctx context.Context, opts Options) (Report, error) {
 		defer debug.SetGCPercent(previous)
 	}
 
-	// These two benchmarks need PostgreSQL with a virtual clock, so each runs alone and ignores the other benchmarks'
+	// These two benchmarks need databases with a virtual clock, so each runs alone and ignores the other benchmarks'
 	// options.
-	if opts.Years > 0 {
-		if err := measureYears(ctx, opts, &report); err != nil {
+	if opts.Reads != "" {
+		if err := measureReads(ctx, opts, &report); err != nil {
 			return Report{}, err
 		}
 		return report, nil
@@ -242,20 +243,12 @@ func measureStore(ctx context.Context, opts Options, db database, report *Report
 		report.Timers = append(report.Timers, result)
 	}
 
-	if opts.City > 0 {
+	if opts.HTTP {
 		result, err := measureServer(ctx, opts, db, steps)
 		if err != nil {
 			return fmt.Errorf("serve: %w", err)
 		}
 		report.Served = append(report.Served, result)
-	}
-
-	if opts.Wards > 0 {
-		result, err := measureCountry(ctx, opts, db, steps)
-		if err != nil {
-			return fmt.Errorf("wards: %w", err)
-		}
-		report.Country = append(report.Country, result)
 	}
 	return nil
 }
@@ -436,7 +429,7 @@ func (s *progress) step() {
 
 // stepCount returns the total number of progress steps that the selected benchmarks will report, for a progress bar.
 func (o Options) stepCount() int {
-	each := len(o.Districts)*(1+o.Rounds*(2+len(o.Callers))) + o.Wards
+	each := len(o.Districts) * (1 + o.Rounds*(2+len(o.Callers)))
 	if o.Audit > 0 {
 		each += auditSteps
 	}
@@ -449,8 +442,8 @@ func (o Options) stepCount() int {
 	if o.Pending > 0 {
 		each += timerSteps
 	}
-	if o.City > 0 {
-		each += 1 + len(o.Callers)*(queryCount+o.Rounds)
+	if o.HTTP {
+		each += 1 + len(o.Callers)*o.Rounds
 	}
 	return each * len(o.Stores)
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -148,55 +147,11 @@ func checkMoved(result sql.Result, err error) error {
 	return nil
 }
 
-// connection is a [sql.Conn], or a [sql.DB] with a single connection.
-type connection interface {
-	ExecContext(ctx context.Context, statement string, args ...any) (sql.Result, error)
-	QueryContext(ctx context.Context, statement string, args ...any) (*sql.Rows, error)
-}
-
-func execAll(ctx context.Context, on connection, statements []string) error {
+func execAll(ctx context.Context, on *sql.DB, statements []string) error {
 	for _, s := range statements {
 		if _, err := on.ExecContext(ctx, s); err != nil {
 			return fmt.Errorf("%s: %w", s, err)
 		}
 	}
 	return nil
-}
-
-// copySummaries copies all case summaries from one district to several others, to fill a large database quickly. It
-// also copies the three tables that the store derives from the summaries. District names must not contain quotes.
-//
-// schema is a prefix for table names, such as "motcua." or "". indexes is an SQL query that returns the name and
-// definition of each secondary index on the summary table. Those indexes are dropped and rebuilt, which is much faster
-// than updating them.
-func copySummaries(ctx context.Context, on connection, indexes, schema, from string, to []string) error {
-	rows, err := on.QueryContext(ctx, indexes)
-	if err != nil {
-		return err
-	}
-	var dropIndexes, createIndexes []string
-	for rows.Next() {
-		var name, definition string
-		if err := rows.Scan(&name, &definition); err != nil {
-			return errors.Join(err, rows.Close())
-		}
-		dropIndexes = append(dropIndexes, "drop index "+schema+name)
-		createIndexes = append(createIndexes, definition)
-	}
-	if err := errors.Join(rows.Err(), rows.Close()); err != nil {
-		return err
-	}
-
-	var copyRows []string
-	for _, table := range []string{"summary", "tally", "total", "revision"} {
-		copyRows = append(copyRows,
-			fmt.Sprintf(`create temp table one_%[2]s as select * from %[1]s%[2]s where district_id = (select district_id from %[1]sdistrict where name = '%[3]s')`, schema, table, from),
-			fmt.Sprintf(`alter table one_%s drop column district_id`, table))
-		for _, name := range to { // one transaction per district, to keep the write-ahead log small
-			copyRows = append(copyRows, fmt.Sprintf(`insert into %[1]s%[2]s select d.district_id, o.* from %[1]sdistrict d cross join one_%[2]s o where d.name = '%[3]s'`, schema, table, name))
-		}
-		copyRows = append(copyRows, `drop table one_`+table)
-	}
-
-	return execAll(ctx, on, slices.Concat(dropIndexes, copyRows, createIndexes))
 }

@@ -25,25 +25,17 @@ type client struct {
 
 // issueTokens creates API tokens for the officers of the given districts, and stores them in w.tokens. Every benchmark
 // district has two officers, whose IDs are "an" and "binh".
-func (w *client) issueTokens(ctx context.Context, auth *signin.Access, districts []string) (err error) {
+func (w *client) issueTokens(ctx context.Context, auth *signin.Access, districts []string) error {
 	for _, district := range districts {
 		for _, officer := range []string{"an", "binh"} {
-			if w.tokens[district+officer], err = newToken(ctx, auth, district, officer); err != nil {
+			token, err := auth.Operator(i18n.EN).NewToken(ctx, district, officer, 24*time.Hour)
+			if err != nil {
 				return err
 			}
+			w.tokens[district+officer] = token.Secret
 		}
 	}
 	return nil
-}
-
-func newToken(ctx context.Context, auth *signin.Access, district, officer string) (string, error) {
-	token, err := auth.Operator(i18n.EN).NewToken(ctx, district, officer, 24*time.Hour)
-	return token.Secret, err
-}
-
-// sendAs is like send, but uses the API token of the given officer.
-func (w *client) sendAs(ctx context.Context, district, officer, method, path, body string) error {
-	return w.send(ctx, w.tokens[district+officer], method, path, body)
 }
 
 // send sends an HTTP request to the server, and reads and discards the response. If token is "", the request is not
@@ -74,7 +66,7 @@ func (w *client) send(ctx context.Context, token, method, path, body string) err
 // transition sends cmd to case k through the server's HTTP API. It uses only cmd.Event and cmd.Actor.
 func (w *client) transition(ctx context.Context, k *benchCase, cmd engine.Command) error {
 	path := "/api/v1/cases/" + k.id + "/commands"
-	return w.sendAs(ctx, k.district, cmd.Actor, http.MethodPost, path, `{"event": "`+cmd.Event+`"}`)
+	return w.send(ctx, w.tokens[k.district+cmd.Actor], http.MethodPost, path, `{"event": "`+cmd.Event+`"}`)
 }
 
 // serverProcess is a child process that runs `motcua serve`.

@@ -28,8 +28,6 @@ type database interface {
 	vacuum(ctx context.Context) error
 	// address returns the path or URL to pass to motcua's --db flag.
 	address() string
-	// copySummaries copies the case summaries of one district to other districts.
-	copySummaries(ctx context.Context, from string, to []string) error
 	// holdSnapshot keeps a read transaction open until release is called, as a slow report would. On SQLite it does
 	// nothing, and release is nil.
 	holdSnapshot(ctx context.Context) (release func(), err error)
@@ -46,7 +44,7 @@ func openDatabase(ctx context.Context, name string, o Options) (database, error)
 	if name == "sqlite" {
 		return newSQLiteDB()
 	}
-	p := &postgresDB{url: o.URL, isVirtual: o.Life > 0 || o.Years > 0}
+	p := &postgresDB{url: o.URL, isVirtual: o.Life > 0}
 	if err := p.start(ctx); err != nil {
 		p.close()
 		return nil, err

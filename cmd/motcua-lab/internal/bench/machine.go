@@ -27,9 +27,11 @@ func thisMachine() Machine {
 	}
 }
 
-// resetPeakMemory resets Linux's record of this process's peak memory, which peakMemory reads. On other systems it does
-// nothing.
-func resetPeakMemory() { _ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) }
+// resetPeakMemory resets Linux's record of the peak memory of a process, which peakMemory reads. On other systems it
+// does nothing.
+func resetPeakMemory(pid int) {
+	_ = os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", pid), []byte("5"), 0)
+}
 
 // peakMemory returns the peak resident memory of a process in bytes, or nil if the system does not report it.
 func peakMemory(pid int) *int64 {
@@ -60,6 +62,19 @@ func ownCPU() time.Duration {
 		return 0
 	}
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}
+
+// processCPU returns the CPU time that the threads of a process have used so far, or 0 if the system does not report
+// it. Unlike readProcess, it is precise enough to measure one request.
+func processCPU(pid int) (total time.Duration) {
+	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", pid)) // the pattern is well formed
+	for _, path := range threads {
+		b, _ := os.ReadFile(path)
+		running, _, _ := strings.Cut(string(b), " ")
+		nanoseconds, _ := strconv.ParseInt(running, 10, 64) // 0 for a thread that has just ended
+		total += time.Duration(nanoseconds)
+	}
+	return total
 }
 
 // ticksPerSecond is the unit of CPU times in /proc.

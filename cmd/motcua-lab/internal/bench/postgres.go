@@ -136,17 +136,6 @@ func (p *postgresDB) holdSnapshot(ctx context.Context) (release func(), err erro
 	return func() { _ = t.Rollback() }, nil
 }
 
-func (p *postgresDB) copySummaries(ctx context.Context, from string, to []string) error {
-	c, err := p.admin.Conn(ctx)
-	if err != nil {
-		return err
-	}
-	defer c.Close()
-	const indexes = `select indexname, indexdef from pg_indexes
-		where schemaname = 'motcua' and tablename = 'summary' and indexname <> 'summary_pkey'`
-	return copySummaries(ctx, c, indexes, "motcua.", from, to)
-}
-
 func (p *postgresDB) measure(ctx context.Context, run func() (sample, error)) (sample, error) {
 	before, err := p.readCounters(ctx)
 	if err != nil {

@@ -77,16 +77,6 @@ func (p *sqliteDB) openRaw(synchronous string) (*sql.DB, error) {
 	return db, nil
 }
 
-func (p *sqliteDB) copySummaries(ctx context.Context, from string, to []string) error {
-	db, err := p.openRaw("OFF")
-	if err != nil {
-		return err
-	}
-	defer db.Close()
-	const indexes = `select name, sql from sqlite_schema where type = 'index' and tbl_name = 'summary' and sql <> ''`
-	return copySummaries(ctx, db, indexes, "", from, to)
-}
-
 func (p *sqliteDB) measure(_ context.Context, run func() (sample, error)) (sample, error) {
 	p.counter.reset()
 	p.wal.reset()

@@ -27,14 +27,11 @@ func (r *Report) Text(lang i18n.Lang) string {
 	for i := range r.Audits {
 		printAudit(out, &r.Audits[i])
 	}
-	for i := range r.Country {
-		printCountry(out, &r.Country[i])
-	}
 	printSubscribers(out, r.Subscribers)
 	printTasks(out, r.Tasks)
 
-	if r.Years != nil {
-		printYears(out, r.Years)
+	if r.Reads != nil {
+		printReads(out, r.Reads)
 	}
 	if r.Life != nil {
 		printLife(out, r.Life)
@@ -89,11 +86,10 @@ func printTimers(p *render.Printer, t *TimerResult) {
 	fmt.Fprint(p, p.Tr("; full round of the engine: %.2f ms.\n", t.Round))
 }
 
-// printServed prints the result of the `motcua serve` benchmark: the start-up time, a table of response times, and the
-// throughput of transitions over HTTP relative to the Go library.
+// printServed prints the result of the `motcua serve` benchmark: a table of response times, and the throughput of
+// transitions over HTTP relative to the Go library.
 func printServed(p *render.Printer, s *ServerResult) {
-	fmt.Fprint(p, p.Tr("\n%s, motcua serve: %d districts, %d cases, of which %d can make transitions; first response after %.1f s",
-		s.Store, s.Districts, s.Summaries, s.Cases, s.FirstAnswer))
+	fmt.Fprintf(p, "\n%s, motcua serve", p.Tr("%s, %d districts", s.Store, s.Districts))
 	if s.Peak != nil {
 		fmt.Fprint(p, p.Tr("; peak memory %d MB", *s.Peak/1_000_000))
 	}
@@ -101,24 +97,13 @@ func printServed(p *render.Printer, s *ServerResult) {
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, p.Tr("\tover\tcallers\tper second\tp50 ms\tp99 ms\t"))
 	for _, x := range s.Latencies {
-		fmt.Fprintf(w, "%s\t%s\t%d\t%.0f\t%.1f\t%.1f\t\n", x.Question, x.Over, x.Callers, x.PerSecond, x.P50, x.P99)
+		fmt.Fprintf(w, "\t%s\t%d\t%.0f\t%.1f\t%.1f\t\n", x.Over, x.Callers, x.PerSecond, x.P50, x.P99)
 	}
 	w.Flush()
 	for _, m := range s.Transitions {
 		fmt.Fprint(p, p.Tr("rate of transitions over HTTP relative to the library, %d callers: %.2f (%.2f–%.2f); a minimal HTTP handler reaches %.2f\n",
 			m.Callers, m.Ratio, m.Lowest, m.Highest, m.Ceiling))
 	}
-}
-
-// printCountry prints a table of the response times of a newly started server that has very many districts.
-func printCountry(p *render.Printer, c *CountryResult) {
-	fmt.Fprint(p, p.Tr("\n%s, motcua serve, just started: %d wards\n", c.Store, c.Wards))
-	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(w, p.Tr("\tfirst ms\tagain ms\tpeak memory MB\t"))
-	for _, x := range c.Requests {
-		fmt.Fprintf(w, "%s\t%.0f\t%.0f\t%s\t\n", x.Path, x.First, x.Again, formatMegabytes(x.Peak))
-	}
-	w.Flush()
 }
 
 // formatOptional formats v with the given number of decimals. It returns a dot if v is nil, which means that the value
