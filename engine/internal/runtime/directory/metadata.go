@@ -140,6 +140,7 @@ func decodeMetadata(value []byte, district store.District) *configlog.Metadata {
 //
 // Errors are ignored, because readers fall back on the configuration log.
 func (ds *Districts) SaveMetadata(ctx context.Context, state *configlog.State) {
+	generation := ds.configLogs.currentCacheGeneration()
 	// Treat an unreadable item as missing, and write it again.
 	old, _ := kv.Metadata.Bytes(ctx, ds.store, state.District, "")
 	stored := decodeMetadata(old, store.District{Name: state.District, ConfigLog: state.Position})
@@ -176,6 +177,7 @@ func (ds *Districts) SaveMetadata(ctx context.Context, state *configlog.State) {
 	// check only the log position, and would accept the wrong metadata once new records reach that position.
 	if isStored, _ := ds.IsStored(ctx, state); isStored {
 		_ = kv.Metadata.PutBytes(ctx, ds.store, state.District, "", value)
+		ds.configLogs.putMetadata(generation, meta)
 	}
 }
 
@@ -223,7 +225,9 @@ func (rs *ConfigLogs) putMetadata(generation int, meta *configlog.Metadata) {
 	if generation != rs.cacheGeneration {
 		return // the database may have been rolled back since meta was read
 	}
-	if cached := rs.metadata[meta.District]; cached == nil || cached.Position < meta.Position {
+	// After an upgrade, the cache may hold the less complete metadata that the earlier release stored.
+	cached := rs.metadata[meta.District]
+	if cached == nil || cached.Position < meta.Position || (cached.Position == meta.Position && cached.ListedSince.IsZero()) {
 		rs.metadata[meta.District] = meta
 	}
 }
