@@ -17,7 +17,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-var _ store.Attachments = (*Attachments)(nil)
+var (
+	_ store.Attachments        = (*Attachments)(nil)
+	_ store.AttachmentImporter = (*Attachments)(nil)
+)
 
 // Attachments implements [store.Attachments] by storing the files of cases in a folder. It is safe for concurrent use.
 // Its methods report a failure of the file system as [store.ErrUnavailable].
@@ -43,6 +46,49 @@ const (
 // upload stays until a case refers to it. The write callback writes the content, and then returns the attachment's
 // name.
 func (f *Attachments) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
+	return f.put(write, func(root *os.Root, draft, name string) error {
+		if err := root.Rename(draft, path.Join(incoming, name)); err != nil {
+			return err
+		}
+		return syncDir(root, incoming)
+	})
+}
+
+// Import implements [store.AttachmentImporter]. It syncs the file's content before the file gets its name, but leaves
+// the folder that holds the name to [Attachments.Sync].
+func (f *Attachments) Import(ctx context.Context, name string, write func(io.Writer) error) error {
+	writeNamed := func(w io.Writer) (string, error) { return name, write(w) }
+	return f.put(writeNamed, func(root *os.Root, draft, name string) error {
+		if err := ensureDir(root, shard(name)); err != nil {
+			return err
+		}
+		if err := root.Rename(draft, path.Join(shard(name), name)); err != nil {
+			return err
+		}
+		// An upload of the same name may be damaged, and would hide the new file.
+		return removeIfExists(root, path.Join(incoming, name))
+	})
+}
+
+// Sync implements [store.AttachmentImporter]. It syncs each subfolder once.
+func (f *Attachments) Sync(ctx context.Context) error {
+	return f.withRoot(func(root *os.Root) error {
+		entries, err := fs.ReadDir(root.FS(), ".")
+		for _, entry := range entries {
+			// Skip other folders, such as lost+found, which may not be readable.
+			if name := entry.Name(); entry.IsDir() && (name == incoming || len(name) == shardLength) {
+				err = errors.Join(err, syncDir(root, name))
+			}
+		}
+		return translate(err)
+	})
+}
+
+// put calls write to fill a temporary file, syncs the file, and calls place to rename it. The temporary file is removed
+// if any step fails.
+func (f *Attachments) put(
+	write func(io.Writer) (string, error), place func(root *os.Root, draft, name string) error,
+) error {
 	if err := os.MkdirAll(f.dir, 0o700); err != nil {
 		return translate(err)
 	}
@@ -52,8 +98,7 @@ func (f *Attachments) Put(ctx context.Context, write func(io.Writer) (string, er
 			return translate(err)
 		}
 
-		// Write to a temporary name, because the attachment's name is known only after all its content has been
-		// written.
+		// Write to a temporary name, because an upload's name is known only after all its content has been written.
 		draft := path.Join(incoming, uuid.NewString()+partSuffix)
 		file, err := root.OpenFile(draft, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {
@@ -66,10 +111,10 @@ func (f *Attachments) Put(ctx context.Context, write func(io.Writer) (string, er
 			return errors.Join(err, root.Remove(draft))
 		}
 
-		if err := root.Rename(draft, path.Join(incoming, name)); err != nil {
-			return errors.Join(translate(err), root.Remove(draft))
+		if err := place(root, draft, name); err != nil {
+			return errors.Join(translate(err), removeIfExists(root, draft))
 		}
-		return translate(syncDir(root, incoming))
+		return nil
 	})
 }
 
@@ -165,7 +210,7 @@ func (f *Attachments) Unattached(ctx context.Context, before time.Time) (names [
 			name := file.Name()
 			if strings.HasSuffix(name, partSuffix) { // an upload that was never completed
 				// Another machine that shares the folder may already have removed the file.
-				if err := root.Remove(path.Join(incoming, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+				if err := removeIfExists(root, path.Join(incoming, name)); err != nil {
 					return translate(err)
 				}
 			} else if store.CheckAttachmentName(name) == nil { // ignore files that Put did not write
@@ -216,7 +261,16 @@ func (f *Attachments) withRoot(do func(*os.Root) error) error {
 }
 
 // shard returns the subfolder that holds an attachment after a case refers to it.
-func shard(name string) string { return name[:2] }
+func shard(name string) string { return name[:shardLength] }
+
+const shardLength = 2
+
+func removeIfExists(r *os.Root, name string) error {
+	if err := r.Remove(name); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
 
 // ensureDir creates a subfolder if it does not exist, and syncs the parent folder so that the new subfolder survives a
 // crash.

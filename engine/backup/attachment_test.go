@@ -1,6 +1,7 @@
 package backup_test
 
 import (
+	"context"
 	"errors"
 	"io"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
@@ -184,4 +186,70 @@ func TestBackupAndDownloadCompareEachFileWithItsDigest(t *testing.T) {
 	// The backup's intact copy repairs the original.
 	repaired := live.restore(t, file, saved, live.files)
 	Must(t, ErrOf(repaired.Attachment(t.Context(), live.id, "form")))
+}
+
+// watchedFolder is a folder of attachments that counts its reads and syncs, and whose disk can be full.
+type watchedFolder struct {
+	*folder.Attachments
+	read     int64 // the total size of the files that were opened
+	unsynced int   // the files that were imported since the last Sync
+	isFull   bool
+}
+
+func newWatchedFolder(t *testing.T) *watchedFolder {
+	return &watchedFolder{Attachments: folder.NewAttachments(filepath.Join(t.TempDir(), "files"))}
+}
+
+func (f *watchedFolder) Open(ctx context.Context, name string) (*store.Attachment, error) {
+	file, err := f.Attachments.Open(ctx, name)
+	if err == nil {
+		f.read += file.Size
+	}
+	return file, err
+}
+
+func (f *watchedFolder) Import(ctx context.Context, name string, write func(io.Writer) error) error {
+	if f.isFull {
+		_, closed := io.Pipe()
+		return errors.Join(closed.Close(), write(closed))
+	}
+	f.unsynced++
+	return f.Attachments.Import(ctx, name, write)
+}
+
+func (f *watchedFolder) Sync(ctx context.Context) error {
+	f.unsynced = 0
+	return f.Attachments.Sync(ctx)
+}
+
+func TestRestoreReadsEachFileOnceAndEndsWithDurableCheckedCopies(t *testing.T) {
+	const size = int64(len("%PDF-1.7 the scan"))
+	live, saved, restored := newScanned(t), newWatchedFolder(t), newWatchedFolder(t)
+	file, _ := live.backUp(saved)
+	if saved.read != size || saved.unsynced != 0 {
+		t.Errorf("the backup read back %d of %d bytes, and left %d files unsynced", saved.read, size, saved.unsynced)
+	}
+
+	saved.read = 0
+	copied := live.restore(t, file, saved, restored)
+	if saved.read != size || restored.unsynced != 0 {
+		t.Errorf("the restore read %d bytes for a file of %d, and left %d files unsynced", saved.read, size, restored.unsynced)
+	}
+	Must(t, ErrOf(copied.Attachment(t.Context(), live.id, "form")))
+}
+
+func TestBackupToAFolderTellsAFullDiskFromADamagedOriginal(t *testing.T) {
+	live, saved := newScanned(t), newWatchedFolder(t)
+	saved.isFull = true
+	to := memory.New(memory.Config{Virtual: true})
+	if result, err := backup.Write(t.Context(), live.Engine, to, backup.Options{Attachments: saved}); err == nil {
+		t.Errorf("with a full disk, the backup succeeds: %+v", result)
+	}
+
+	saved.isFull = false
+	live.damage(live.files)
+	if _, result := live.backUp(saved); result.Missing != 1 || !result.BadFiles[0].IsDamaged {
+		t.Errorf("with a damaged original, the result is %+v; want one damaged file", result)
+	}
+	live.wantScan("after a backup of the damaged file", saved, false)
 }

@@ -465,6 +465,17 @@ type Attachments interface {
 	Unattached(ctx context.Context, before time.Time) ([]string, error)
 }
 
+// AttachmentImporter is an optional interface of [Attachments], with which a backup or a restore stores many files more
+// cheaply than with Put and Attach.
+type AttachmentImporter interface {
+	// Import atomically stores the attached file name, in place of any file of that name. It calls write to write the
+	// content. If write fails, Import stores nothing and returns the error. The file can be opened at once, but may
+	// vanish in a crash until Sync has returned.
+	Import(ctx context.Context, name string, write func(io.Writer) error) error
+	// Sync makes every imported file durable, including those of a process that was killed before it called Sync.
+	Sync(ctx context.Context) error
+}
+
 // Attachment is an uploaded file that is open for reading.
 type Attachment struct {
 	io.ReadSeekCloser

@@ -9,6 +9,7 @@ import (
 	"io"
 	"iter"
 	"slices"
+	"sync"
 
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/internal/storage/record"
@@ -18,10 +19,18 @@ import (
 // ErrDamaged means that the content of a stored file is not the content that was uploaded.
 var ErrDamaged = errors.New("the file does not match its digest")
 
+const bufferSize = 32 << 10
+
+// buffers saves a backup, which verifies every file twice, from allocating a buffer each time.
+var buffers = sync.Pool{New: func() any { return new([bufferSize]byte) }}
+
 // Verify reads content to its end, and returns [ErrDamaged] unless its SHA-256 hash is digest.
 func Verify(content io.Reader, digest []byte) error {
+	buffer := buffers.Get().(*[bufferSize]byte)
+	defer buffers.Put(buffer)
+
 	hash := sha256.New()
-	if _, err := io.Copy(hash, content); err != nil {
+	if _, err := io.CopyBuffer(hash, content, buffer[:]); err != nil {
 		return err
 	}
 	if !bytes.Equal(hash.Sum(nil), digest) {

@@ -56,30 +56,26 @@ func (c *copier) copiesFiles() bool {
 	return c.from.Attachments != nil && c.options.Attachments != nil && !c.options.ForAudit
 }
 
-// copyAttachments copies the uploaded files that were submitted with one journal entry. It takes the entry in both
-// stored and decoded form. The decoded form is nil if the entry is damaged; all the case's files are then copied, to be
-// safe.
-func (c *copier) copyAttachments(ctx context.Context, log *copiedLog, rec store.Record, entry *journal.Entry) error {
+// copyAttachments copies the uploaded files that were submitted with the entries of change. If one of those entries is
+// damaged, it copies all the case's files, to be safe.
+func (c *copier) copyAttachments(ctx context.Context, key store.Key, change *copiedChange) error {
 	if !c.copiesFiles() {
 		return nil
 	}
 
-	var documents []journal.Document
-	switch {
-	case entry == nil: // the case's personal values also list its files
-		private, err := store.PrivateOf(ctx, c.from.Store, log.Name, rec.Case)
+	documents := change.documents
+	if change.isDamaged { // the case's personal values also list its files
+		private, err := c.private.of(ctx, key)
 		if err != nil {
 			return err
 		}
-		for _, value := range private {
+		for _, value := range private.values {
 			_, listed, _ := record.DecodeFiles(value.Value)
 			documents = append(documents, journal.Document{Name: value.Name, Files: listed})
 		}
-	case entry.Kind != journal.Erased: // in an erasure, Documents lists the files that were erased
-		documents = entry.Documents
 	}
 
-	for _, file := range filesOf(store.Key{District: log.Name, Case: rec.Case}, documents) {
+	for _, file := range filesOf(key, documents) {
 		if err := c.copyAttachment(ctx, file); err != nil {
 			return err
 		}
@@ -92,20 +88,17 @@ func (c *copier) copyAttachment(ctx context.Context, file caseFile) error {
 	if c.files.done[file.commitment] {
 		return nil
 	}
-	private, err := store.PrivateOf(ctx, c.from.Store, file.key.District, file.key.Case)
+	private, err := c.private.of(ctx, file.key)
 	if err != nil {
 		return err
 	}
 
-	for _, value := range private {
-		listed, _, _ := record.DecodeFiles(value.Value)
-		i := slices.IndexFunc(listed, func(f record.File) bool { return f.Commitment() == file.commitment })
-		if i >= 0 {
-			return c.copyFile(ctx, file, listed[i].Digest)
-		}
+	digest, isListed := private.digestOf(file.commitment)
+	if !isListed {
+		c.files.unlisted[file.commitment] = file
+		return nil
 	}
-	c.files.unlisted[file.commitment] = file
-	return nil
+	return c.copyFile(ctx, file, digest)
 }
 
 // copyFile compares a file with digest in both the source and the destination, and copies it if only the source has it
@@ -115,72 +108,104 @@ func (c *copier) copyFile(ctx context.Context, file caseFile, digest []byte) err
 	delete(c.files.unlisted, file.commitment)
 
 	name := txn.AttachmentName(file.commitment)
-	inSource := verifyFile(ctx, c.files.source, name, digest)
 	inCopy := verifyFile(ctx, c.options.Attachments, name, digest)
-	if err := ctx.Err(); err != nil {
-		return err
-	}
 	c.files.wasThere = c.files.wasThere || !errors.Is(inCopy, store.ErrNotFound)
 
-	if inSource != nil {
-		rows, err := c.from.Store.Rows(ctx, []store.Key{file.key})
-		if err != nil {
-			return err
-		}
-		c.files.bad[file.commitment] = store.BadFile{
-			District:  file.key.District,
-			Number:    rows[0].Number.String(),
-			Document:  file.document,
-			Name:      name,
-			IsDamaged: !errors.Is(inSource, store.ErrNotFound),
-			IsInCopy:  inCopy == nil,
-		}
-		return nil
-	}
+	var inSource, err error
 	if inCopy == nil {
-		return nil
+		inSource = verifyFile(ctx, c.files.source, name, digest)
+	} else {
+		inSource, err = c.writeFile(ctx, name, digest)
 	}
-	return c.writeFile(ctx, name, digest)
-}
+	if err := cmp.Or(ctx.Err(), err); err != nil || inSource == nil {
+		return err
+	}
 
-// writeFile copies the named file to the destination, and reads it back.
-func (c *copier) writeFile(ctx context.Context, name string, digest []byte) error {
-	original, err := c.files.source.Open(ctx, name)
-	if errors.Is(err, store.ErrNotFound) { // it was erased a moment ago
-		return nil
-	}
+	rows, err := c.from.Store.Rows(ctx, []store.Key{file.key})
 	if err != nil {
 		return err
+	}
+	c.files.bad[file.commitment] = store.BadFile{
+		District:  file.key.District,
+		Number:    rows[0].Number.String(),
+		Document:  file.document,
+		Name:      name,
+		IsDamaged: !errors.Is(inSource, store.ErrNotFound),
+		IsInCopy:  inCopy == nil,
+	}
+	return nil
+}
+
+// writeFile copies the named file to the destination, and reads it back. It checks the source's file while copying it.
+// If that file is missing, unreadable or damaged, nothing is stored, and inSource says why. Any other failure is
+// returned in err.
+func (c *copier) writeFile(ctx context.Context, name string, digest []byte) (inSource, err error) {
+	original, inSource := openFile(ctx, c.files.source, name)
+	if inSource != nil {
+		return inSource, nil
 	}
 	defer original.Close()
 
-	err = c.options.Attachments.Put(ctx, func(w io.Writer) (string, error) {
-		_, err := io.Copy(w, original)
-		return name, err
+	err = importFile(ctx, c.options.Attachments, name, func(w io.Writer) error {
+		to := watchedWriter{to: w}
+		err := copyChecked(&to, original, digest)
+		if to.err == nil {
+			inSource = err
+		}
+		return err
 	})
-	if err != nil {
-		return err
+	if inSource != nil {
+		return inSource, nil
 	}
-	// Mark the file as attached to a case, because otherwise an engine would remove it as unused.
-	if err := c.options.Attachments.Attach(ctx, name); err != nil {
-		return err
+	if err != nil {
+		return nil, err
 	}
 	c.result.Attachments++
 
 	err = verifyFile(ctx, c.options.Attachments, name, digest)
 	if errors.Is(err, attachment.ErrDamaged) {
-		return ErrDiffers
+		return nil, ErrDiffers
 	}
-	return err
+	return nil, err
 }
 
-// verifyFile returns nil if the named file is intact in storage, and [store.ErrNotFound] if it is missing or storage is
-// nil. If digest is nil, any content counts as intact.
-func verifyFile(ctx context.Context, storage store.Attachments, name string, digest []byte) error {
-	if storage == nil {
-		return store.ErrNotFound
+// copyChecked copies content to w, and returns [attachment.ErrDamaged] unless it matches digest or digest is nil.
+func copyChecked(w io.Writer, content io.Reader, digest []byte) error {
+	if digest == nil {
+		_, err := io.Copy(w, content)
+		return err
 	}
-	file, err := storage.Open(ctx, name)
+	return attachment.Verify(io.TeeReader(content, w), digest)
+}
+
+// watchedWriter remembers a failure to write, so that a full disk is not mistaken for a damaged original.
+type watchedWriter struct {
+	to  io.Writer
+	err error
+}
+
+func (w *watchedWriter) Write(p []byte) (n int, err error) {
+	n, w.err = w.to.Write(p)
+	return n, w.err
+}
+
+// importFile stores a file in storage as attached to a case, because otherwise an engine would remove it as unused. The
+// file is durable once [copier.finishFiles] has returned.
+func importFile(ctx context.Context, storage store.Attachments, name string, write func(io.Writer) error) error {
+	if importer, ok := storage.(store.AttachmentImporter); ok {
+		return importer.Import(ctx, name, write)
+	}
+
+	err := storage.Put(ctx, func(w io.Writer) (string, error) { return name, write(w) })
+	if err != nil {
+		return err
+	}
+	return storage.Attach(ctx, name)
+}
+
+// verifyFile returns nil if the named file is intact in storage. If digest is nil, any content counts as intact.
+func verifyFile(ctx context.Context, storage store.Attachments, name string, digest []byte) error {
+	file, err := openFile(ctx, storage, name)
 	if err != nil {
 		return err
 	}
@@ -190,6 +215,14 @@ func verifyFile(ctx context.Context, storage store.Attachments, name string, dig
 		return nil
 	}
 	return attachment.Verify(file, digest)
+}
+
+// openFile opens the named file. It returns [store.ErrNotFound] if the file is missing or storage is nil.
+func openFile(ctx context.Context, storage store.Attachments, name string) (*store.Attachment, error) {
+	if storage == nil {
+		return nil, store.ErrNotFound
+	}
+	return storage.Open(ctx, name)
 }
 
 // eraseFiles deletes from the destination the files that an erasure lists, and no longer expects them in the source.
@@ -211,10 +244,16 @@ func (c *copier) eraseFiles(ctx context.Context, erased *erasure) error {
 	return ignoreDamage(c.live.Cases.RemoveAttachments(ctx, c.options.Attachments, erased.key, &erased.entry))
 }
 
-// finishFiles copies the files that are still unlisted, and reports the bad files in c.result.
+// finishFiles copies the files that are still unlisted, makes all files durable, and reports the bad files in c.result.
 func (c *copier) finishFiles(ctx context.Context) error {
 	for _, file := range c.files.unlisted {
 		if err := c.copyFile(ctx, file, nil); err != nil {
+			return err
+		}
+	}
+	hasFiles := c.result.Attachments > 0 || c.files.wasThere
+	if importer, ok := c.options.Attachments.(store.AttachmentImporter); ok && hasFiles {
+		if err := importer.Sync(ctx); err != nil {
 			return err
 		}
 	}

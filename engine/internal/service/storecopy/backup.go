@@ -115,6 +115,7 @@ func newCopier(from *node.Node, to store.Store, districts []string, opts store.B
 		options:   opts,
 		logs:      map[string]*copiedLog{},
 		files:     newCopiedFiles(from.Attachments),
+		private:   privateCache{store: from.Store, cases: map[store.Key]*casePrivate{}},
 	}
 }
 
@@ -164,8 +165,9 @@ type copier struct {
 	// items holds the source's key-value items. A background job writes items and then records its progress in a
 	// cursor. The cursors must therefore be read first, or the copy could lack the items of work that is marked as
 	// done.
-	items kv.Snapshot
-	files copiedFiles
+	items   kv.Snapshot
+	files   copiedFiles
+	private privateCache
 	// isCalledOff is true if the restore cancels a relocation: a district returns in the state in which it left,
 	// without any work that was done in the other database.
 	isCalledOff bool
@@ -194,8 +196,9 @@ type copiedCase struct {
 	// seqAtStart is the number of entries that the case had when the copy began. Until that many are copied, the case's
 	// database row need not be complete, because it will be overwritten.
 	seqAtStart int64
-	isDamaged  bool            // an entry, a personal value or the case's row is lost or altered
-	absent     []expectedValue // personal values that were not found, whether erased or lost
+	isDamaged  bool // an entry, a personal value or the case's row is lost or altered
+	// absent holds the personal values that were not found, whether erased or lost.
+	absent map[journal.Commitment]expectedValue
 
 	isConfidential bool
 }

@@ -23,6 +23,8 @@ import (
 // stops after position log.Log. It groups consecutive entries of a case into one write, and commits up to copyPage
 // writes at a time. total is the number of entries in all districts, and is used only to report progress.
 func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64) error {
+	clear(c.private.cases) // values that were read in an earlier round lack those of the newer entries
+
 	var batch []copiedChange
 	for rec, err := range c.records(ctx, log, after) {
 		if err != nil {
@@ -34,9 +36,6 @@ func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64
 		log.sum.log.Write(rec.Bytes)
 
 		entry := soundEntry(rec)
-		if err := c.copyAttachments(ctx, log, rec, entry); err != nil {
-			return err
-		}
 		if entry == nil {
 			log.caseOf(rec.Case).isDamaged = true
 		} else if entry.Kind == journal.Erased {
@@ -73,6 +72,8 @@ type copiedChange struct {
 	// journal.
 	hasPrivate bool
 	expected   []expectedValue
+	documents  []journal.Document // those that were submitted with the entries
+	isDamaged  bool               // one of the entries is damaged
 }
 
 // add tries to append the next journal entry of the district's log to this change, and reports whether it did. A change
@@ -90,10 +91,14 @@ func (s *copiedChange) add(rec store.Record, entry *journal.Entry) bool {
 	s.hasCommand = s.hasCommand || hasCommand
 	if entry == nil {
 		s.hasPrivate = true
+		s.isDamaged = true
 	} else {
 		s.expected = append(s.expected, expectedValues(entry)...)
 		s.hasPrivate = s.hasPrivate || len(record.Commitments(entry)) > 0 || record.MayHaveFieldSearchValues(entry)
 		s.at = entry.At
+		if entry.Kind != journal.Erased { // in an erasure, Documents lists the files that were erased
+			s.documents = append(s.documents, entry.Documents...)
+		}
 	}
 
 	// The destination fills in these fields.
@@ -106,8 +111,8 @@ func (s *copiedChange) add(rec store.Record, entry *journal.Entry) bool {
 // seq returns the sequence number of the change's last entry.
 func (s *copiedChange) seq() int64 { return s.entries[len(s.entries)-1].Seq }
 
-// commit writes a batch of case changes to the destination, updates the counts in c.result, and reports progress. total
-// is the number of entries in the whole copy.
+// commit writes a batch of case changes and their files to the destination, updates the counts in c.result, and reports
+// progress. total is the number of entries in the whole copy.
 //
 // The destination assigns log positions and case numbers itself. If they differ from those in the source, commit
 // returns a [*store.CorruptError].
@@ -120,8 +125,14 @@ func (c *copier) commit(ctx context.Context, log *copiedLog, batch []copiedChang
 	if err != nil {
 		return err
 	}
+	if err := c.readPrivate(ctx, log, batch); err != nil {
+		return err
+	}
 	changes := make([]store.Change, len(batch))
 	for i := range batch {
+		if err := c.copyAttachments(ctx, store.Key{District: log.Name, Case: batch[i].id}, &batch[i]); err != nil {
+			return err
+		}
 		changes[i], err = c.prepareChange(ctx, log, &batch[i], rows[i])
 		if err != nil {
 			return err
@@ -204,18 +215,15 @@ func (c *copier) prepareChange(
 		return change, nil
 	}
 
-	// The store returns the values of the whole case, but a change may include only the values of its own entries.
-	values, err := store.PrivateOf(ctx, c.from.Store, log.Name, copied.id)
+	private, err := c.private.of(ctx, store.Key{District: log.Name, Case: copied.id})
 	if err != nil {
 		return store.Change{}, err
 	}
-	progress.noteAbsent(copied.expected, values)
+	progress.noteAbsent(copied.expected, private)
+	change.Private = private.between(change.Expect, copied.seq())
 	if progress.isConfidential { // a backup from before release 0.9.0 has the case in its search index
-		values = slices.DeleteFunc(values, record.RevealsValue)
+		change.Private = slices.DeleteFunc(change.Private, record.RevealsValue)
 	}
-	change.Private = slices.DeleteFunc(values, func(value store.PrivateValue) bool {
-		return value.Seq <= change.Expect || value.Seq > copied.seq()
-	})
 	return change, nil
 }
 

@@ -56,22 +56,23 @@ func (v expectedValue) isErasedBy(entry *journal.Entry) bool {
 
 // noteAbsent adds to c.absent the personal values that the case's journal refers to, but that are not stored. If
 // several entries refer to the same value, only the first reference is kept, because it says who supplied the value.
-func (c *copiedCase) noteAbsent(expected []expectedValue, stored []store.PrivateValue) {
+func (c *copiedCase) noteAbsent(expected []expectedValue, stored *casePrivate) {
 	for _, value := range expected {
-		isStored := slices.ContainsFunc(stored, value.matches)
-		isNoted := slices.ContainsFunc(c.absent, func(noted expectedValue) bool {
-			return noted.commitment == value.commitment
-		})
-		if !isStored && !isNoted {
-			c.absent = append(c.absent, value)
+		if _, isNoted := c.absent[value.commitment]; isNoted || stored.has(value.commitment) {
+			continue
 		}
+		if c.absent == nil {
+			c.absent = map[journal.Commitment]expectedValue{}
+		}
+		c.absent[value.commitment] = value
 	}
 }
 
-// noteErasure checks whether the given entry erased any personal values. If so, it removes them from c.absent, because
-// they are missing for a good reason.
-func (c *copiedCase) noteErasure(entry *journal.Entry) {
-	c.absent = slices.DeleteFunc(c.absent, func(value expectedValue) bool { return value.isErasedBy(entry) })
+// noteErasure removes from c.absent the personal values that erasure lists, because they are missing for a good reason.
+func (c *copiedCase) noteErasure(erasure *journal.Entry) {
+	for _, erased := range erasure.Documents {
+		delete(c.absent, erased.Commitment)
+	}
 }
 
 // findLostValues marks a case as damaged if one of its personal values is missing, and no erasure explains why. Call it

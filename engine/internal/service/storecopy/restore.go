@@ -371,6 +371,7 @@ func (c *copier) copyMissingAttachments(ctx context.Context) error {
 		if file == nil {
 			continue
 		}
+		c.private.dropShortCases()
 		failure = c.copyAttachment(ctx, *file)
 		if failure != nil {
 			break
