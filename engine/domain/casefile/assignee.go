@@ -114,22 +114,28 @@ func deskPosts(m *procedure.Machine, org *organisation.View) (posts []RoleUnit) 
 	return posts
 }
 
-// recordHandover records that the journal entry numbered seq passed the case from one unit or office to another.
-// f.Handovers keeps only the latest handover between each pair, whatever its direction. A handover that sends the case
-// back is also appended to f.Returns.
+// LastHandover is the latest handover between two units or offices, in either direction.
+type LastHandover struct {
+	loop.Handover
+	Returns int // how often the two have sent the case back to each other
+}
+
+// recordHandover records that the journal entry numbered seq passed the case from one unit or office to another. A
+// handover that sends the case back is also added to f.Returns.
 func (f *FoldState) recordHandover(h journal.Handover, seq int64) {
-	latest := loop.Handover{Seq: seq, From: h.From, To: h.To}
-	if h.ReturnNumber > 0 {
-		f.Returns = append(f.Returns, latest)
+	pair := loop.PairOf(h.From, h.To)
+	i := slices.IndexFunc(f.Handovers, func(last LastHandover) bool { return loop.PairOf(last.From, last.To) == pair })
+	if i < 0 {
+		i = len(f.Handovers)
+		f.Handovers = append(f.Handovers, LastHandover{})
 	}
 
-	for i, last := range f.Handovers {
-		if loop.PairOf(last.From, last.To) == loop.PairOf(h.From, h.To) {
-			f.Handovers[i] = latest
-			return
-		}
+	last := &f.Handovers[i]
+	last.Handover = loop.Handover{Seq: seq, From: h.From, To: h.To}
+	if h.ReturnNumber > 0 {
+		last.Returns++
+		f.Returns.add(last.Handover)
 	}
-	f.Handovers = append(f.Handovers, latest)
 }
 
 // LastOfficer records which officer last had the case in a role and unit, so that the case can go back to the same

@@ -66,7 +66,8 @@ func (c *Case) CopyFrom(src *Case) {
 	c.Fold.Grants = append(fold.Grants[:0], src.Fold.Grants...)
 	c.Fold.Answers = append(fold.Answers[:0], src.Fold.Answers...)
 	c.Fold.Entered = append(fold.Entered[:0], src.Fold.Entered...)
-	c.Fold.Visits = append(fold.Visits[:0], src.Fold.Visits...)
+	c.Fold.Visits.Tail = append(fold.Visits.Tail[:0], src.Fold.Visits.Tail...)
+	c.Fold.Steps = append(fold.Steps[:0], src.Fold.Steps...)
 	c.Fold.UsedTransitions = append(fold.UsedTransitions[:0], src.Fold.UsedTransitions...)
 	c.Fold.Deadlines = append(fold.Deadlines[:0], src.Fold.Deadlines...)
 	c.Fold.Actions = append(fold.Actions[:0], src.Fold.Actions...)
@@ -74,8 +75,8 @@ func (c *Case) CopyFrom(src *Case) {
 	c.Fold.LastOfficers = append(fold.LastOfficers[:0], src.Fold.LastOfficers...)
 	c.Fold.Passers = append(fold.Passers[:0], src.Fold.Passers...)
 	c.Fold.Handovers = append(fold.Handovers[:0], src.Fold.Handovers...)
-	c.Fold.Transitions = append(fold.Transitions[:0], src.Fold.Transitions...)
-	c.Fold.Returns = append(fold.Returns[:0], src.Fold.Returns...)
+	c.Fold.Transitions.Tail = append(fold.Transitions.Tail[:0], src.Fold.Transitions.Tail...)
+	c.Fold.Returns.Tail = append(fold.Returns.Tail[:0], src.Fold.Returns.Tail...)
 	c.Fold.RefusedReturns = append(fold.RefusedReturns[:0], src.Fold.RefusedReturns...)
 	c.Fold.LastTransition.Before = fold.LastTransition.Before.snapshot(src.Fold.LastTransition.Before)
 }
@@ -128,15 +129,16 @@ func (c *Case) reserve() {
 
 	fold := &c.Fold
 	fold.Entered = slices.Grow(fold.Entered, spareCapacity)
-	fold.Visits = slices.Grow(fold.Visits, 1) // only one, because a StateVisit is large
+	fold.Visits.Tail = slices.Grow(fold.Visits.Tail, 1) // only one, because a StateVisit is large
+	fold.Steps = slices.Grow(fold.Steps, 1)
 	fold.UsedTransitions = slices.Grow(fold.UsedTransitions, spareCapacity)
 	fold.Deadlines = slices.Grow(fold.Deadlines, spareCapacity)
 	fold.Actions = slices.Grow(fold.Actions, 4*spareCapacity)
 	fold.lastUnits = slices.Grow(fold.lastUnits, spareCapacity)
 	fold.LastOfficers = slices.Grow(fold.LastOfficers, spareCapacity)
 	fold.Handovers = slices.Grow(fold.Handovers, spareCapacity)
-	fold.Transitions = slices.Grow(fold.Transitions, spareCapacity)
-	fold.Returns = slices.Grow(fold.Returns, spareCapacity)
+	fold.Transitions.Tail = slices.Grow(fold.Transitions.Tail, spareCapacity)
+	fold.Returns.Tail = slices.Grow(fold.Returns.Tail, spareCapacity)
 	fold.RefusedReturns = slices.Grow(fold.RefusedReturns, spareCapacity)
 
 	if fold.LastTransition.Before != nil {

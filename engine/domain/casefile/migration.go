@@ -105,18 +105,15 @@ func (c *Case) RenameStates(m journal.StateMap) {
 	for i := range c.Path.Places {
 		c.Path.Places[i].Step = m.Rename(c.Path.Places[i].Step)
 	}
-	for i := range c.Fold.Visits {
-		c.Fold.Visits[i].Step = m.Rename(c.Fold.Visits[i].Step)
-	}
+	c.Fold.renameVisits(m)
 	c.Fold.Turn.interrupted = m.Rename(c.Fold.Turn.interrupted)
 	for i := range c.Fold.Entered {
 		c.Fold.Entered[i].State = m.Rename(c.Fold.Entered[i].State)
 	}
-	for i := range c.Fold.Transitions {
-		transition := &c.Fold.Transitions[i]
+	c.Fold.Transitions.edit(0, always, func(transition *PastTransition) {
 		transition.From = m.Rename(transition.From)
 		transition.To = m.Rename(transition.To)
-	}
+	})
 
 	// Rebuild the counts, because they must stay sorted by name. A new name may already have a count, from a state that
 	// an earlier migration removed. The two counts are then added together.

@@ -47,7 +47,7 @@ func (d *env) checkRemindable(time.Time) error {
 	if d.c.Suspended() || d.c.Wait != "" {
 		return d.refuse(casefile.CodeNoSuchTransition, textNothingOwed)
 	}
-	return nil
+	return d.checkLength()
 }
 
 func (d *env) authoriseLeader(now time.Time) (string, error) {

@@ -80,6 +80,10 @@ func (d *decider) askRequest(e *journal.Entry) error {
 	if err != nil {
 		return err
 	}
+	// Take the name from the request, because advice from a unit's successor inherits that of its objection.
+	if err := d.checkRoomForRequest(e.ChildRequests[0].Name); err != nil {
+		return err
+	}
 	return d.emit(e)
 }
 

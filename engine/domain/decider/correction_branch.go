@@ -78,7 +78,7 @@ func (d *env) hasPendingWrongTurn() bool {
 
 	confirmed := d.fork()
 	correction := &journal.Entry{Data: d.c.Pending.Data}
-	confirmed.c.CorrectTransitions(confirmed.c.Fold.Transitions, correction)
+	confirmed.c.CorrectTransitions(&confirmed.c.Fold.Transitions, correction)
 	confirmed.c.ApplyData(correction)
 	return len(confirmed.wrongTurns()) > 0
 }
@@ -97,12 +97,12 @@ func (d *env) refuseWrongTurn(turn casefile.PastTransition) error {
 //
 // The result is nil once it is too late to change course: the case has ended, or the office has made its decision.
 func (d *env) wrongTurns() []casefile.PastTransition {
-	isCorrected := func(transition casefile.PastTransition) bool { return transition.Seen != transition.Right }
-	if !slices.ContainsFunc(d.c.Fold.Transitions, isCorrected) || d.c.Ended() || d.isDecided() {
+	isCorrected := func(transition *casefile.PastTransition) bool { return transition.Seen != transition.Right }
+	if !d.c.Fold.Transitions.Contains(isCorrected) || d.c.Ended() || d.isDecided() {
 		return nil
 	}
 	return slices.DeleteFunc(d.effectiveTransitions(), func(transition casefile.PastTransition) bool {
-		return !isCorrected(transition) || !d.choosesOtherwise(transition) || d.mustPass(transition.From)
+		return !isCorrected(&transition) || !d.choosesOtherwise(transition) || d.mustPass(transition.From)
 	})
 }
 
@@ -112,15 +112,22 @@ func (d *env) wrongTurns() []casefile.PastTransition {
 // Entering a state again supersedes the earlier transitions from that state. Being sent back to a state also supersedes
 // every transition since. For example, after A to B, B to C, and a return from C to B, only A to B remains.
 func (d *env) effectiveTransitions() (effective []casefile.PastTransition) {
-	for _, transition := range d.c.Fold.Transitions {
-		effective = append(effective, transition)
+	for transition := range d.c.Fold.Transitions.All {
+		// A transition without values cannot be wrong, and matters only as the first from its state.
+		if n := len(effective); transition.Seen == nil && n > 0 && effective[n-1].From == transition.From {
+			continue
+		}
+		effective = append(effective, *transition)
+		if transition.To == "" {
+			continue
+		}
 		isFromDestination := func(earlier casefile.PastTransition) bool { return earlier.From == transition.To }
 		first := slices.IndexFunc(effective, isFromDestination)
-		if transition.To == "" || first < 0 {
+		if first < 0 {
 			continue
 		}
 
-		if d.sentBack(transition) {
+		if d.sentBack(*transition) {
 			effective = effective[:first]
 		} else {
 			effective = slices.DeleteFunc(effective, isFromDestination)
@@ -206,7 +213,7 @@ func (d *env) beforeTransition(transition casefile.PastTransition, given *casefi
 	c.Classes = given.Classes
 	c.StateCounts = nil
 	c.EventCounts = nil
-	for _, earlier := range c.Fold.Transitions {
+	for earlier := range c.Fold.Transitions.All {
 		if earlier.Seq < transition.Seq {
 			c.StateCounts = casefile.Increment(c.StateCounts, earlier.To)
 			c.EventCounts = casefile.Increment(c.EventCounts, earlier.Event)

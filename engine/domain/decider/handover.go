@@ -26,13 +26,12 @@ func (d *env) currentPair(h loop.Handover) loop.Pair {
 // have sent the case back to each other. Handovers of a dissolved unit count for its successor.
 func (d *env) exchangeOf(pair loop.Pair) (exchange loop.Exchange) {
 	for _, h := range d.c.Fold.Handovers {
-		if d.currentPair(h) == pair && h.Seq > exchange.Last.Seq {
-			exchange.Last = loop.Handover{Seq: h.Seq, From: d.view.CurrentUnit(h.From), To: d.view.CurrentUnit(h.To)}
+		if d.currentPair(h.Handover) != pair {
+			continue
 		}
-	}
-	for _, h := range d.c.Fold.Returns {
-		if d.currentPair(h) == pair {
-			exchange.Returns++
+		exchange.Returns += h.Returns
+		if h.Seq > exchange.Last.Seq {
+			exchange.Last = loop.Handover{Seq: h.Seq, From: d.view.CurrentUnit(h.From), To: d.view.CurrentUnit(h.To)}
 		}
 	}
 	return exchange
@@ -85,8 +84,8 @@ func (d *decider) recordPolicyRefusal(e *journal.Entry, handover journal.Handove
 	e.Handover = handover
 
 	pair := loop.PairOf(e.Handover.From, e.Handover.To)
-	for _, earlier := range d.c.Fold.Returns {
-		if d.currentPair(earlier) == pair {
+	for earlier := range d.c.Fold.Returns.All {
+		if d.currentPair(*earlier) == pair {
 			e.Evidence = append(e.Evidence, earlier.Seq)
 		}
 	}

@@ -44,11 +44,11 @@ func (d *env) wasReturnedSinceSubmitting(name string) bool {
 	}
 
 	isReturned := false
-	for _, past := range slices.Backward(d.c.Fold.Transitions) {
-		if submits(past) {
+	for past := range d.c.Fold.Transitions.Backward {
+		if submits(*past) {
 			return isReturned && (name != procedure.Draft || past.Event == d.cmd.Event)
 		}
-		isReturned = isReturned || d.sentBack(past)
+		isReturned = isReturned || d.sentBack(*past)
 	}
 	return false
 }

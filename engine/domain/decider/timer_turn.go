@@ -95,12 +95,13 @@ func (d *decider) changesHolder(e *journal.Entry) bool {
 		return false
 	}
 
-	hasOwnTurn := slices.ContainsFunc(d.c.Fold.Visits, func(v sla.StateVisit) bool {
+	visits := d.c.VisitsFor(d.c.State, e.Rules)
+	hasOwnTurn := slices.ContainsFunc(visits, func(v sla.StateVisit) bool {
 		return v.Step == d.c.State && v.Holder == next
-	}) || d.counter().UsedBy(next, d.c.State, d.c.Fold.Visits) > 0
+	}) || d.counter().UsedBy(next, d.c.State, visits) > 0
 	queue := []sla.StateVisit{d.c.VisitUntil(e.At)}
 	stay := d.counter().Balance(queue, d.c.StepTimer.Limit)
-	waited := stay.Used + d.counter().UsedBy(current, d.c.State, d.c.Fold.Visits)
+	waited := stay.Used + d.counter().UsedBy(current, d.c.State, visits)
 	return hasOwnTurn || minutes(waited) > sla.Quarter(minutes(stay.Allowed))
 }
 
@@ -139,12 +140,15 @@ func (d *env) nextStepRun() int { return max(d.c.Visits, d.c.StepTimer.Run) + 1 
 // usedOfTurn returns how many working minutes the holder after e had spent on their task in step before the step timer
 // last started. That start may be in e.
 func (d *decider) usedOfTurn(e *journal.Entry, step string, isStart bool) int64 {
-	holder, visits := d.c.Fold.Turn.Holder, d.c.Fold.Visits
-	if isStart {
-		if !d.c.KeepsTask(e) || d.c.RenewsSteps(e) {
-			return 0
-		}
-		holder, visits = casefile.HolderOf(e.Assignee), d.visitsUntil(e)
+	var holder sla.Holder
+	var visits []sla.StateVisit
+	switch {
+	case !isStart:
+		holder, visits = d.c.Fold.Turn.Holder, d.c.VisitsFor(step, e.Rules)
+	case !d.c.KeepsTask(e) || d.c.RenewsSteps(e):
+		return 0
+	default:
+		holder, visits = casefile.HolderOf(e.Assignee), d.visitsUntil(e, step)
 	}
 
 	// An officer who alone can do the step holds the case even while it is in the queue, unless a head assigns it.
