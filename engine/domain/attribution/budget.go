@@ -47,14 +47,16 @@ func (r *Row) totalDuring(span *Span) *sla.Timer {
 }
 
 // limitDuring returns the fixed limit of r's step during one of its spans: that of its longest turn so far.
-func (r *Row) limitDuring(span *Span) (limit time.Duration) {
-	for _, other := range r.Spans {
-		limit = max(limit, other.limitOfTurn())
-		if !other.From.Before(span.From) && limit > 0 {
+// Call it for the spans in order of time.
+func (r *Row) limitDuring(span *Span) time.Duration {
+	for ; r.measured < len(r.Spans); r.measured++ {
+		other := r.Spans[r.measured]
+		r.longestTurn = max(r.longestTurn, other.limitOfTurn())
+		if !other.From.Before(span.From) && r.longestTurn > 0 {
 			break
 		}
 	}
-	return limit
+	return r.longestTurn
 }
 
 // limitOfTurn returns the working time that the step timer allowed for the whole turn of s, or 0 if it never ran.

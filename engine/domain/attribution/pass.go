@@ -3,6 +3,7 @@ package attribution
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -100,6 +101,13 @@ func (all Passes) Judge(seq int64) []loop.Judgement {
 	return loop.Judge(passes)
 }
 
+// madeIn returns the passes that entry seq made.
+func (all Passes) madeIn(seq int64) Passes {
+	from := sort.Search(len(all), func(i int) bool { return all[i].Seq >= seq })
+	to := sort.Search(len(all), func(i int) bool { return all[i].Seq > seq })
+	return all[from:to]
+}
+
 // openingSeq is the sequence number of the entry that opens a case.
 const openingSeq = 1
 
@@ -108,6 +116,7 @@ type passReader struct {
 	*history.History
 	breakdown func() *Breakdown
 	list      []Pass
+	firstIn   map[string]*history.Entry // caches the first entry that was made in each state
 }
 
 // read appends a pass to r.list if entry e records one.
@@ -431,11 +440,6 @@ func (r *passReader) firstAfter(e *history.Entry, matches func(*history.Entry, *
 func (r *passReader) newPass(kind loop.Kind, e *history.Entry, to ...Participant) Pass {
 	p := Pass{Kind: kind, By: r.passer(e), To: to, Seq: e.Seq, Step: e.Before.State}
 
-	p.Got = e.Seq - 1
-	for p.Got > openingSeq && !p.beginsWith(&r.Entries[p.Got-1]) {
-		p.Got--
-	}
-
 	// Count the unit's holding time from no earlier than its previous pass, so that no time is counted twice. That
 	// could otherwise happen because asking for advice is a pass, but leaves the case with the unit.
 	for _, previous := range slices.Backward(r.list) {
@@ -448,6 +452,12 @@ func (r *passReader) newPass(kind loop.Kind, e *history.Entry, to ...Participant
 		}
 		break
 	}
+
+	got := e.Seq - 1
+	for got > max(p.Got, openingSeq) && !p.beginsWith(&r.Entries[got-1]) {
+		got--
+	}
+	p.Got = max(p.Got, got)
 	p.Since = r.Entries[p.Got-1].EffectiveAt()
 	return p
 }

@@ -19,7 +19,10 @@ const cancellationSlip = time.Hour
 // unanswered and before it was due. The pass's Got is the request, and its Seq is the cancellation.
 func cancellations(h *history.History) Passes {
 	r := passReader{History: h}
-	var isNew []bool
+	isNew := lazily(func() marks {
+		isNew, _ := r.news()
+		return isNew
+	})
 	for i := range h.Entries {
 		cancel := &h.Entries[i]
 		if cancel.Event != journal.EventRequestRecall || cancel.Kind != journal.RequestChanged {
@@ -29,12 +32,9 @@ func cancellations(h *history.History) Passes {
 		if waited <= cancellationSlip {
 			continue
 		}
-		if isNew == nil {
-			isNew, _ = r.news()
-		}
 
 		p := r.newPass(loop.Cancellation, ask, r.askedParty(h.Case.Child(cancel.Child.ID)))
-		p.IsEmpty = !slices.Contains(isNew[p.Got:cancel.Seq], true)
+		p.IsEmpty = !isNew().between(p.Got, cancel.Seq)
 		p.Got, p.Since = ask.Seq, ask.At
 		p.Seq, p.Shown = cancel.Seq, cancel.Seq
 		p.held, p.heldInPerson = waited, waited

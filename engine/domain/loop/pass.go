@@ -108,24 +108,23 @@ const longRouteLength = 3
 // A case may also go round a loop, or through many units without any work, although nobody is to blame for any of those
 // passes. Judge then appends a judgement that lists the passes and has no Party.
 func Judge(passes []Pass) []Judgement {
-	all := chain(passes)
+	if len(passes) == 0 {
+		return nil
+	}
+	all := newChain(passes)
 	judgements := all.judgeParties()
 
 	route := all.route()
-	sharesPass := func(named Judgement) bool {
-		return slices.ContainsFunc(named.Evidence, func(e Evidence) bool {
-			return slices.Contains(route.Evidence, Evidence{Index: e.Index})
-		})
+	isInRoute := func(e Evidence) bool {
+		_, found := slices.BinarySearchFunc(route.Evidence, e.Index, func(r Evidence, i int) int { return r.Index - i })
+		return found
 	}
+	sharesPass := func(named Judgement) bool { return slices.ContainsFunc(named.Evidence, isInRoute) }
 	if len(route.Evidence) > 0 && !slices.ContainsFunc(judgements, sharesPass) {
 		judgements = append(judgements, route)
 	}
 	return judgements
 }
-
-// chain lists the passes of one application, oldest first. A pass is an act of sending a case away. If the application
-// was transferred or filed again, the chain also covers its earlier cases.
-type chain []Pass
 
 // judgeParties returns a judgement for each unit or officer that passed the buck. A party passes the buck by sending
 // the case away repeatedly, or by holding it too long and then sending it away. The judgements are ordered by each
@@ -133,9 +132,9 @@ type chain []Pass
 //
 // An application can span several cases, as after a transfer. A party is omitted if all its offences were already
 // judged in an earlier case.
-func (m chain) judgeParties() []Judgement {
+func (m *chain) judgeParties() []Judgement {
 	var judgements []Judgement
-	for i, pass := range m {
+	for i, pass := range m.passes {
 		party := m.partyToJudge(pass)
 		repeats := m.repeats(party, pass)
 		if !repeats && !m.heldTooLong(party, pass) {
@@ -154,7 +153,7 @@ func (m chain) judgeParties() []Judgement {
 		}
 	}
 
-	isOfThisCase := func(e Evidence) bool { return !m[e.Index].IsEarlier }
+	isOfThisCase := func(e Evidence) bool { return !m.passes[e.Index].IsEarlier }
 	wasJudgedEarlier := func(j Judgement) bool { return !slices.ContainsFunc(j.Evidence, isOfThisCase) }
 	return slices.DeleteFunc(judgements, wasJudgedEarlier)
 }
@@ -165,9 +164,9 @@ func (m chain) judgeParties() []Judgement {
 //   - PassedOn, if it only went through a long series of units that did no work on it.
 //
 // Evidence lists the passes involved. If it is empty, nothing was found and the verdict must be ignored.
-func (m chain) route() Judgement {
+func (m *chain) route() Judgement {
 	var loop []Evidence
-	for i, pass := range m {
+	for i, pass := range m.passes {
 		if m.isInLoop(pass) {
 			loop = append(loop, Evidence{Index: i})
 		}
@@ -187,10 +186,10 @@ func (m chain) route() Judgement {
 //   - somebody adds something to the case;
 //   - the case reaches another step after being forwarded; or
 //   - the case comes back to a unit or district, which is left to isInLoop.
-func (m chain) longRoute() []Evidence {
+func (m *chain) longRoute() []Evidence {
 	var route, run []Evidence
 	var previous Pass
-	for i, pass := range m {
+	for i, pass := range m.passes {
 		if pass.Kind != Forward && pass.Kind != Transfer {
 			continue
 		}
@@ -216,14 +215,9 @@ func (m chain) longRoute() []Evidence {
 //
 // If any officer of that unit has personally passed the buck, the unit is not judged as a whole. The result is then the
 // officer who sent the case, or the zero Party if that officer is unknown.
-func (m chain) partyToJudge(pass Pass) Party {
-	namesOfficer := func(other Pass) bool {
-		isOfficerOfUnit := other.By.Unit == pass.By.Unit && other.By.Officer != ""
-		return isOfficerOfUnit && (m.repeats(other.By, other) || m.heldTooLong(other.By, other))
-	}
-
+func (m *chain) partyToJudge(pass Pass) Party {
 	switch {
-	case !slices.ContainsFunc(m, namesOfficer):
+	case !slices.Contains(m.naming, pass.By.Unit):
 		return Party{Unit: pass.By.Unit}
 	case pass.By.Officer == "":
 		return Party{}
@@ -237,18 +231,12 @@ func (m chain) partyToJudge(pass Pass) Party {
 // If the party sent it away like this several times in the same step, the holding times are added up. The total is too
 // long if it exceeds both half of the step's time budget and [Grace]. For example, if the step allows 64 hours, the
 // total must exceed 32 hours.
-func (m chain) heldTooLong(party Party, pass Pass) bool {
-	followsHolding := func(p Pass) bool { return p.IsEmpty && p.Kind != Cancellation && p.countsFor(party) }
-	if !followsHolding(pass) {
+func (m *chain) heldTooLong(party Party, pass Pass) bool {
+	if !pass.followsHolding() || !pass.countsFor(party) {
 		return false
 	}
 
-	var held time.Duration
-	for _, other := range m {
-		if followsHolding(other) && other.Step == pass.Step {
-			held += other.heldBy(party)
-		}
-	}
+	held := m.held[partyInStep{party, pass.Step}]
 	return held > pass.Allowed/2 && held > Grace
 }
 
@@ -263,23 +251,13 @@ func (m chain) heldTooLong(party Party, pass Pass) bool {
 //
 // Asking for advice or documents never counts, because one answer may rightly lead to another question. Cancelling a
 // request for advice counts only under the first rule.
-func (m chain) repeats(party Party, pass Pass) bool {
+func (m *chain) repeats(party Party, pass Pass) bool {
 	isQuestion := pass.Kind == Advice || pass.Kind == Supplement
 	if isQuestion || !pass.countsFor(party) {
 		return false
 	}
 
-	var ofKind, same int
-	for _, other := range m {
-		if !other.countsFor(party) || other.Kind != pass.Kind {
-			continue
-		}
-		ofKind++
-		if other.IsEmpty && other.To == pass.To {
-			same++
-		}
-	}
-
+	ofKind, same := m.made[habit{party, pass.Kind}], m.empty[habitTo{habit{party, pass.Kind}, pass.To}]
 	twice := pass.IsEmpty && same >= 2 && pass.Kind != Release
 	regardless := (ofKind >= 3 && pass.Kind != Cancellation) || pass.Kind == Blocked
 	return twice || regardless
@@ -292,19 +270,23 @@ func (m chain) repeats(party Party, pass Pass) bool {
 //   - Another unit made a pass of the same kind.
 //   - Neither pass added anything to the case.
 //   - The case came back to at least one of the two senders.
-func (m chain) isInLoop(pass Pass) bool {
-	disowns := pass.Kind == Forward || pass.Kind == Transfer || pass.Kind == Refusal
-	if !disowns || !pass.IsEmpty {
+func (m *chain) isInLoop(pass Pass) bool {
+	if !pass.disowns() {
 		return false
 	}
 
-	return slices.ContainsFunc(m, func(other Pass) bool {
-		// Forwards that were made in different steps belong to different disputes.
-		isSameDispute := other.Kind == pass.Kind && (pass.Kind != Forward || other.Step == pass.Step)
-		cameBack := pass.CameBack || other.CameBack
-		return isSameDispute && other.IsEmpty && other.By.Unit != pass.By.Unit && cameBack
-	})
+	units := m.disputes[disputeOf(pass)]
+	isOther := func(unit string) bool { return unit != pass.By.Unit }
+	return slices.ContainsFunc(units.cameBackTo, isOther) || (pass.CameBack && slices.ContainsFunc(units.all, isOther))
 }
+
+// disowns reports whether p declines to handle the case, and added nothing to it.
+func (p Pass) disowns() bool {
+	return p.IsEmpty && (p.Kind == Forward || p.Kind == Transfer || p.Kind == Refusal)
+}
+
+// followsHolding reports whether the time before p counts as holding the case without working on it.
+func (p Pass) followsHolding() bool { return p.IsEmpty && p.Kind != Cancellation }
 
 // countsFor reports whether the given unit or officer can be blamed for p, an act of sending a case away. An officer is
 // responsible for their own passes. A unit is responsible for all passes made in it, except giving the case to a
