@@ -45,8 +45,8 @@ func (h *History) CorrectedSupply(e *Entry) (came time.Time) {
 	if e.Before.Wait != procedure.WaitsForApplicant {
 		return time.Time{}
 	}
-	for _, later := range h.Entries[e.Seq:] {
-		if later.Kind == journal.ReceivedEarlier && later.Correction.Supply == e.Seq {
+	for _, seq := range h.index.receipts {
+		if later := &h.Entries[seq-1]; later.Kind == journal.ReceivedEarlier && later.Correction.Supply == e.Seq {
 			came = later.Correction.Stated
 		}
 	}

@@ -132,11 +132,14 @@ func replaceCorrected(issued []Paper, correction *journal.Entry, current map[str
 // issued may then be outdated.
 func (h *History) HasMovedOn(e *Entry) bool {
 	then := h.CaseAfter(e.Seq)
-	return h.last(func(later *Entry) bool {
-		after := h.CaseAfter(later.Seq)
+	for seq := e.Seq + 1; seq <= int64(len(h.Entries)); seq++ {
+		after := h.CaseAfter(seq)
 		isResumed := then.Suspended() && !after.Suspended()
-		return later.Seq > e.Seq && (after.State != then.State || after.Ended() || isResumed)
-	}) != nil
+		if h.Entries[seq-1].Stands() && (after.State != then.State || after.Ended() || isResumed) {
+			return true
+		}
+	}
+	return false
 }
 
 // StepStart returns the entry that began the current step, or nil. A transition that was undone began none.
@@ -156,11 +159,11 @@ func (h *History) KeptDocuments(e *Entry) (kept []string) {
 		if !e.Transition.AcceptsInput(name) || name == procedure.Signed || !e.Machine.IsOfficesOwn(name) {
 			continue
 		}
-		filing := h.last(func(other *Entry) bool {
-			return other.Seq <= e.Seq && !other.Kind.IsAnnotation() && journal.FindDocument(other.Documents, name) != nil
-		})
-		returns := func(other *Entry) bool { return filing.Seq < other.Seq && other.Seq < e.Seq && other.Route.IsReturn() }
-		if filing != nil && filing.Event == e.Event && h.last(returns) != nil {
+		filing := h.lastFiling(name, e.Seq)
+		if filing == nil || filing.Event != e.Event || filing.Seq == e.Seq {
+			continue
+		}
+		if lastOf(h.Entries[filing.Seq:e.Seq-1], func(other *Entry) bool { return other.Route.IsReturn() }) != nil {
 			kept = append(kept, name)
 		}
 	}

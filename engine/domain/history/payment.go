@@ -200,6 +200,9 @@ func (h *History) datePayments(e *journal.Entry) {
 	if !e.Rules.KeepsPayments() { // the head was not shown the amount
 		return
 	}
+	if e.Correction.Event == journal.EventCorrect && e.Correction.Stated.IsZero() {
+		return
+	}
 	for i := range h.payments.list {
 		payment := &h.payments.list[i]
 		if at := h.StatedTime(payment, e.Correction); !at.IsZero() {
@@ -235,11 +238,11 @@ func (p *Payment) isUndone() bool {
 
 // reduce takes amount off the payments that were recorded from entry since onwards, the latest first.
 func (l *paymentLedger) reduce(e *journal.Entry, amount, since int64) {
-	for i := range slices.Backward(l.list) {
+	for i := len(l.list) - 1; i >= 0 && amount > 0 && l.list[i].Seq >= since; i-- {
 		payment := &l.list[i]
 		change := newPaymentChange(e)
 		change.Less = min(amount, payment.Amount)
-		if change.Less == 0 || payment.Seq < since {
+		if change.Less == 0 {
 			continue
 		}
 

@@ -29,13 +29,22 @@ func (h *History) EntryThatBrought(document journal.Document) *journal.Entry {
 
 // RenamingAfter returns the first migration after entry seq that renamed states, or nil. h may be nil.
 func (h *History) RenamingAfter(seq int64) *journal.Entry {
-	renames := func(e *journal.Entry) bool { return e.Seq > seq && e.Migration != nil && len(e.Migration.States) > 0 }
-	return h.firstRecord(renames)
+	if h == nil {
+		return nil
+	}
+	for _, migration := range h.index.migrations {
+		if e := h.Entries[migration-1].Recorded; e.Seq > seq && len(e.Migration.States) > 0 {
+			return e
+		}
+	}
+	return nil
 }
 
 // StepStartBefore returns the last entry before seq that started the step's timer, or nil. h may be nil.
 func (h *History) StepStartBefore(seq int64) *journal.Entry {
-	return h.lastRecord(func(e *journal.Entry) bool { return e.Seq < seq && e.Starts(sla.StepTimer) })
+	written := h.Written()
+	starts := func(e *journal.Entry) bool { return e.Starts(sla.StepTimer) }
+	return lastRecordOf(written[:min(int(seq)-1, len(written))], starts)
 }
 
 // WasApplied reports whether answer records the answer of an office that did some of the case's steps, and a later
@@ -45,22 +54,32 @@ func (h *History) WasApplied(answer *journal.Entry) bool {
 		return false
 	}
 	// Skip corrections: the office may correct its answer while a suspended case has yet to make the transition.
-	next := h.firstRecord(func(e *journal.Entry) bool {
-		return e.Seq > answer.Seq && e.Child.ID == answer.Child.ID && e.Kind != journal.Corrected
+	written := h.Written()
+	next := firstRecordOf(written[min(int(answer.Seq), len(written)):], func(e *journal.Entry) bool {
+		return e.Child.ID == answer.Child.ID && e.Kind != journal.Corrected
 	})
 	return next != nil && next.Kind == journal.Moved
 }
 
-// CaseBefore returns the whole state of the case just before entry seq, whereas [Entry.Before] is a partial copy. It
-// replays the journal. h may be nil, and the result is then an unopened case.
-func (h *History) CaseBefore(seq int64) *casefile.Case {
-	var before casefile.Case
-	for _, e := range h.Written() {
-		if e.Seq < seq {
-			_ = casefile.Apply(&before, e.Recorded) // cannot fail, because h has applied the entry before
-		}
+// Replay rebuilds earlier states of a case. It continues from the state that it last returned, so asking for the
+// entries in order replays the journal only once. The zero value is ready for use.
+type Replay struct {
+	of    *History
+	state *casefile.Case
+}
+
+// CaseBefore returns the whole state of the case just before entry seq of h, whereas [Entry.Before] is a partial copy.
+// The result is valid until the next call, and must not be modified. If h is nil, the result is an unopened case.
+func (r *Replay) CaseBefore(h *History, seq int64) *casefile.Case {
+	if r.state == nil || r.of != h || r.state.Seq >= seq {
+		*r = Replay{of: h, state: &casefile.Case{}}
 	}
-	return &before
+
+	written := h.Written()
+	for i := r.state.Seq; i < min(seq-1, int64(len(written))); i++ {
+		_ = casefile.Apply(r.state, written[i].Recorded) // cannot fail, because h has applied the entry before
+	}
+	return r.state
 }
 
 // CalendarOf returns the version of the calendar from which a timer's due date was calculated. For an active timer,

@@ -2,6 +2,7 @@ package history
 
 import (
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/journal"
@@ -55,16 +56,30 @@ func (h *History) WentBy(route Route, from, to int64) bool {
 func (h *History) TakerOf(i int) (officer string, at time.Time) {
 	periods := h.HoldingPeriods[Units]
 	period, isLast := &periods[i], i+1 == len(periods)
-	for _, held := range h.HoldingPeriods[Officers] {
-		isDuringPeriod := !held.At.Before(period.At) && (isLast || held.At.Before(periods[i+1].At))
+	// Start at the first officer's period that is dated no earlier than the unit's, which may have been backdated.
+	officers := h.HoldingPeriods[Officers]
+	first := sort.Search(len(officers), func(j int) bool { return officers[j].Seq >= period.Seq })
+	for first > 0 && !officers[first-1].At.Before(period.At) {
+		first--
+	}
+	for _, held := range officers[first:] {
+		isLater := !isLast && !held.At.Before(periods[i+1].At)
+		if isLater && held.Seq >= periods[i+1].Seq {
+			break
+		}
+		isDuringPeriod := !held.At.Before(period.At) && !isLater
 		if held.Unit == period.Assignee && isDuringPeriod && !held.IsAtOffice() {
 			return held.Assignee, held.At
 		}
 	}
 
 	// Include the entry that ends the period, because an officer of this unit made it.
-	for _, e := range h.Entries[period.Seq:] {
-		if e.HeldBy != "" && e.Before.Assignee.Office.IsZero() && (isLast || e.Seq <= periods[i+1].Seq) {
+	entries := h.Entries
+	if !isLast {
+		entries = entries[:periods[i+1].Seq]
+	}
+	for _, e := range entries[period.Seq:] {
+		if e.HeldBy != "" && e.Before.Assignee.Office.IsZero() {
 			return e.HeldBy, e.At
 		}
 	}

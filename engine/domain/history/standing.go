@@ -12,12 +12,16 @@ import (
 
 // This file decides which entries still stand after a transition was taken back, or the case was reopened or voided.
 
-// markUndone sets IsUndone on the entries that e cancels. Call it before e is appended.
+// markUndone sets IsUndone on the entries that e cancels, and forgets h.rebuilt if they may be among its entries.
+// Call it before e is appended.
 func (h *History) markUndone(e *journal.Entry) {
 	if e.Kind != journal.TakenBack && e.Kind != journal.Reopened && e.Kind != journal.Voided {
 		return
 	}
-	for i := range h.Entries {
+	if e.Kind != journal.TakenBack || e.TakesBack <= int64(h.rebuilt.entries) {
+		h.rebuilt = rebuiltPrefix{}
+	}
+	for i := max(int(e.TakesBack)-1, 0); i < len(h.Entries); i++ {
 		entry := &h.Entries[i]
 		entry.IsUndone = entry.IsUndone || cancels(e, entry.Recorded)
 	}
@@ -54,9 +58,11 @@ func (h *History) Written() []Entry {
 }
 
 // last returns the last entry that stands and matches, or nil.
-func (h *History) last(matches func(*Entry) bool) *Entry {
-	for i := len(h.Entries) - 1; i >= 0; i-- {
-		if e := &h.Entries[i]; e.Stands() && matches(e) {
+func (h *History) last(matches func(*Entry) bool) *Entry { return lastOf(h.Entries, matches) }
+
+func lastOf(entries []Entry, matches func(*Entry) bool) *Entry {
+	for i := len(entries) - 1; i >= 0; i-- {
+		if e := &entries[i]; e.Stands() && matches(e) {
 			return e
 		}
 	}
@@ -75,7 +81,11 @@ func (h *History) all(matches func(*Entry) bool) (found []*Entry) {
 
 // lastRecord returns the last entry that matches as it was written, even if it was undone. It returns nil if none does.
 func (h *History) lastRecord(matches func(*journal.Entry) bool) *journal.Entry {
-	for _, e := range slices.Backward(h.Written()) {
+	return lastRecordOf(h.Written(), matches)
+}
+
+func lastRecordOf(entries []Entry, matches func(*journal.Entry) bool) *journal.Entry {
+	for _, e := range slices.Backward(entries) {
 		if matches(e.Recorded) {
 			return e.Recorded
 		}
@@ -85,7 +95,11 @@ func (h *History) lastRecord(matches func(*journal.Entry) bool) *journal.Entry {
 
 // firstRecord is like lastRecord, but returns the first such entry.
 func (h *History) firstRecord(matches func(*journal.Entry) bool) *journal.Entry {
-	for _, e := range h.Written() {
+	return firstRecordOf(h.Written(), matches)
+}
+
+func firstRecordOf(entries []Entry, matches func(*journal.Entry) bool) *journal.Entry {
+	for _, e := range entries {
 		if matches(e.Recorded) {
 			return e.Recorded
 		}
@@ -165,16 +179,33 @@ func blankCopy(e *journal.Entry, takesBack int64) *journal.Entry {
 	}
 }
 
+// rebuiltPrefix is the state in which [History.rebuild] left the holding periods. The next call continues from there,
+// because otherwise every undo would read the whole history.
+type rebuiltPrefix struct {
+	entries     int
+	periods     [NumLevels]int // the lengths of History.HoldingPeriods
+	progressSeq int64
+	pool        handover
+}
+
 // rebuild recomputes h.HoldingPeriods and h.Resolved after a transition was undone.
 func (h *History) rebuild() {
-	h.HoldingPeriods = [NumLevels][]HoldingPeriod{}
-	h.Resolved = time.Time{}
-	h.progressSeq = 0
-	h.pool = handover{}
+	for level, length := range h.rebuilt.periods {
+		h.HoldingPeriods[level] = h.HoldingPeriods[level][:length]
+	}
+	h.progressSeq, h.pool = h.rebuilt.progressSeq, h.rebuilt.pool
+	for i := h.rebuilt.entries; i < len(h.Entries); i++ {
+		h.trackAssignees(&h.Entries[i])
+	}
+	lengths := [NumLevels]int{len(h.HoldingPeriods[Officers]), len(h.HoldingPeriods[Units])}
+	h.rebuilt = rebuiltPrefix{entries: len(h.Entries), periods: lengths, progressSeq: h.progressSeq, pool: h.pool}
 
+	h.Resolved = time.Time{}
+	if !h.wasDecided {
+		return
+	}
 	for i := range h.Entries {
 		e := &h.Entries[i]
-		h.trackAssignees(e)
 		switch {
 		case e.Settles:
 			h.Resolved = e.EffectiveAt()

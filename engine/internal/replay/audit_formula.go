@@ -1,8 +1,6 @@
 package replay
 
 import (
-	"slices"
-
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
@@ -26,12 +24,9 @@ func (ca *caseAudit) computedFeeActs() (acts []act) {
 		}
 		changed := evidenceAct(auditview.CheckFee, entry, by, i18n.T("replaced or lowered a computed fee"))
 		changed.row = ca.rowOfEntry(entry, what)
-		if k := slices.IndexFunc(acts, func(earlier act) bool { return earlier.actKey == changed.actKey }); k >= 0 {
-			acts[k].row.What = i18n.Join([]i18n.Text{acts[k].row.What, what}, "; ")
-			continue
-		}
 		acts = append(acts, changed)
 	}
+	acts = mergeActs(acts)
 
 	file := ca.history.Case
 	isComputed := file.IsComputed(procedure.FeeDue) && ca.history.Machine.Field(procedure.FeePaid) != nil
@@ -55,7 +50,7 @@ func (ca *caseAudit) feeChange(entry *journal.Entry) i18n.Text {
 		return casefile.MoneyText(value.Input().Text, ca.history.Calendar.Zone())
 	}
 
-	old := journal.FindFieldValue(ca.history.CaseBefore(entry.Seq).Data, procedure.FeeDue)
+	old := journal.FindFieldValue(ca.replay.CaseBefore(ca.history, entry.Seq).Data, procedure.FeeDue)
 	wasComputed := old != nil && old.IsComputed()
 	isLowered := wasComputed && entry.Correction != nil && fee.Value.Int < old.Value.Int
 	switch {

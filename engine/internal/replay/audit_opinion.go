@@ -130,21 +130,15 @@ func (ca *caseAudit) readRequest(child *journal.Opening) (*journal.ChildRequest,
 		return nil, ca.discrepancy(1, canonical.Unreadable(err))
 	}
 
-	for rec, err := range ca.Journal(key) {
-		if err != nil {
-			return nil, ca.attribute(err, parent.Case, rec.Seq)
-		}
-		entry, err := record.DecodeEntry(rec)
-		if err != nil {
-			// The damage is in the parent's journal, so name the parent instead of this case.
-			return nil, ca.audit.discrepancy(parent.Case, rec.Seq, canonical.Unreadable(err))
-		}
-
-		for i := range entry.ChildRequests {
-			if entry.ChildRequests[i].ID == child.Case {
-				return &entry.ChildRequests[i], nil
-			}
-		}
+	stored := ca.journalOf(key)
+	stored.indexRequests()
+	switch request := stored.requests[child.Case]; {
+	case request != nil:
+		return request, nil
+	case stored.unreadable != nil: // the damage is in the parent's journal, so name the parent instead of this case
+		return nil, ca.audit.discrepancy(parent.Case, stored.unreadableSeq, canonical.Unreadable(stored.unreadable))
+	case stored.err != nil:
+		return nil, ca.attribute(stored.err, parent.Case, stored.errSeq)
 	}
 	return nil, nil
 }

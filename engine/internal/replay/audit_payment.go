@@ -17,21 +17,30 @@ import (
 func (ca *caseAudit) paymentActs() (acts []act) {
 	for _, payment := range ca.history.Payments() {
 		for _, change := range payment.Changes {
-			changed, ok := ca.paymentAct(&payment, &change)
-			if !ok {
-				continue
-			}
-
-			i := slices.IndexFunc(acts, func(earlier act) bool { return earlier.actKey == changed.actKey })
-			if i < 0 {
+			if changed, ok := ca.paymentAct(&payment, &change); ok {
 				acts = append(acts, changed)
-				continue
 			}
-			acts[i].amount += changed.amount
-			acts[i].row.What = i18n.Join([]i18n.Text{acts[i].row.What, changed.row.What}, "; ")
 		}
 	}
-	return acts
+	return mergeActs(acts)
+}
+
+// mergeActs joins the acts of one case that have the same key. The first keeps its row, which then describes them all.
+func mergeActs(acts []act) (merged []act) {
+	descriptions := map[actKey][]i18n.Text{}
+	for _, next := range acts {
+		descriptions[next.actKey] = append(descriptions[next.actKey], next.row.What)
+		if i := slices.IndexFunc(merged, func(earlier act) bool { return earlier.actKey == next.actKey }); i >= 0 {
+			merged[i].amount += next.amount
+		} else {
+			merged = append(merged, next)
+		}
+	}
+
+	for i := range merged {
+		merged[i].row.What = i18n.Join(descriptions[merged[i].actKey], "; ")
+	}
+	return merged
 }
 
 // paymentAct describes one change to payment. It returns false for a void, and for a move within a day.

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -294,7 +295,9 @@ func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 	// A confidential case has no keys for its values. Those of older entries remain until the upgrade.
 	isUnindexed := func(key store.PrivateValue) bool { return ca.m.Confidential && record.RevealsValue(key) }
 
+	// Sort the keys by entry, as values is sorted, so that each search below ends near the front.
 	unmatched := ca.deriveSearchValues(values)
+	slices.SortStableFunc(unmatched, func(a, b store.PrivateValue) int { return cmp.Compare(a.Seq, b.Seq) })
 	for _, stored := range values {
 		// Treat an empty search key as absent. If the case should have the key, it stays in unmatched.
 		isErased := len(stored.Value) == 0
@@ -311,7 +314,9 @@ func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 		if isUnindexed(stored) && ca.entries[stored.Seq-1].Rules.KeepsConfidentialUnindexed() {
 			return ca.wrongSearchValue(stored)
 		}
-		unmatched = slices.Delete(unmatched, i, i+1)
+		// The match is near the front, so close the gap from there.
+		copy(unmatched[1:], unmatched[:i])
+		unmatched = unmatched[1:]
 	}
 
 	unmatched = slices.DeleteFunc(unmatched, isUnindexed)

@@ -298,19 +298,74 @@ func (ca *caseAudit) endingOf(child *casefile.Child, childEnded *journal.Entry) 
 // entryOfRelative returns entry number seq from the journal of a parent or child case, given that case's database row.
 // It returns nil if the entry is missing or cannot be decoded.
 func (ca *caseAudit) entryOfRelative(row *store.Row, seq int64) (*journal.Entry, error) {
-	for rec, err := range ca.Journal(record.KeyOf(row)) {
-		if err != nil {
-			return nil, ca.attribute(err, row.Case.String(), rec.Seq)
-		}
-		if rec.Seq != seq {
-			continue
-		}
+	stored := ca.journalOf(record.KeyOf(row))
+	i, found := slices.BinarySearchFunc(stored.records, seq, func(rec store.Record, seq int64) int {
+		return cmp.Compare(rec.Seq, seq)
+	})
+	if !found && stored.err != nil {
+		return nil, ca.attribute(stored.err, row.Case.String(), stored.errSeq)
+	}
+	if !found {
+		return nil, nil
+	}
 
+	entry, err := record.DecodeEntry(stored.records[i])
+	if err != nil {
+		return nil, nil // the other case's own audit reports the damage
+	}
+	return &entry, nil
+}
+
+// relativeJournal is the stored journal of a parent or a child case, as far as it can be read.
+type relativeJournal struct {
+	records []store.Record
+	err     error // why reading stopped at entry errSeq, or nil
+	errSeq  int64
+
+	// requests holds the requests in records by the child's ID, up to the first entry that cannot be decoded.
+	requests      map[string]*journal.ChildRequest
+	unreadable    error // why entry unreadableSeq cannot be decoded, or nil
+	unreadableSeq int64
+}
+
+// journalOf returns the journal of a related case. It reads the journal once for a whole batch of cases, because a
+// parent may have hundreds of children.
+func (ca *caseAudit) journalOf(key store.Key) *relativeJournal {
+	if cached := ca.buf.relatives[key]; cached != nil {
+		return cached
+	}
+
+	stored := &relativeJournal{}
+	for rec, err := range ca.Journal(key) {
+		if err != nil {
+			stored.err, stored.errSeq = err, rec.Seq
+			break
+		}
+		stored.records = append(stored.records, rec)
+	}
+
+	if ca.buf.relatives == nil {
+		ca.buf.relatives = map[store.Key]*relativeJournal{}
+	}
+	ca.buf.relatives[key] = stored
+	return stored
+}
+
+// indexRequests fills in j.requests, unless that has been done.
+func (j *relativeJournal) indexRequests() {
+	if j.requests != nil {
+		return
+	}
+
+	j.requests = map[string]*journal.ChildRequest{}
+	for _, rec := range j.records {
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
-			break // the other case's own audit reports the damage
+			j.unreadable, j.unreadableSeq = err, rec.Seq
+			return
 		}
-		return &entry, nil
+		for i, request := range entry.ChildRequests {
+			j.requests[request.ID] = cmp.Or(j.requests[request.ID], &entry.ChildRequests[i])
+		}
 	}
-	return nil, nil
 }

@@ -22,7 +22,7 @@ func (ca *caseAudit) noteReady() {
 	}
 
 	request := ca.correctionRequest(confirmation)
-	result := ca.history.CaseBefore(confirmation.Seq).ResultTransition(h.Entries[confirmation.Seq-1].Machine)
+	result := ca.replay.CaseBefore(ca.history, confirmation.Seq).ResultTransition(h.Entries[confirmation.Seq-1].Machine)
 	witnesses := author(request.Actor)
 	if confirmation.Actor != request.Actor {
 		witnesses = i18n.T("%s and %s", witnesses, author(confirmation.Actor))

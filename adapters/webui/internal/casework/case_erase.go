@@ -65,10 +65,12 @@ func erasableEntries(req *ui.Request, c *view.CaseDetail) ([]string, error) {
 
 // offerErasure links the notes and reasons of the given entries, in the history of c, to the form that erases them.
 func (j *Journal) offerErasure(c *view.CaseDetail, entries []string) {
+	entries = slices.Sorted(slices.Values(entries))
 	for i := range j.Rows {
 		row := &j.Rows[i]
 		seq := strconv.FormatInt(row.Seq, 10)
-		if hasErasableText(&c.History[row.Seq-1]) && slices.Contains(entries, seq) {
+		_, mayErase := slices.BinarySearch(entries, seq)
+		if mayErase && hasErasableText(&c.History[row.Seq-1]) {
 			query := url.Values{"do": {engine.Erase}, erasedEntryParam: {seq}}
 			row.EraseURL = ui.CaseURL(c.Number) + "?" + query.Encode() + "#do"
 		}

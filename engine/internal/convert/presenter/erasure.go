@@ -51,7 +51,8 @@ func (c *Case) ErasureNotice(erasure *journal.Entry, remains Remains) string {
 // ProtectedReasons returns those of [decider.ProtectedReasons] that are still stored. entries is the case's journal,
 // and private holds its personal values.
 func (c *Case) ProtectedReasons(entries []journal.Entry, private []store.PrivateValue) []decider.ProtectedReason {
-	isErased := func(reason decider.ProtectedReason) bool { return record.Find(private, reason.Text) == nil }
+	stored := record.IndexPrivate(private)
+	isErased := func(reason decider.ProtectedReason) bool { return stored[reason.Text] == nil }
 	return slices.DeleteFunc(decider.ProtectedReasons(c.ConfigLog.Timeline, c.File, entries), isErased)
 }
 

@@ -116,6 +116,6 @@ func (c *Case) feeDifferenceOf(e *journal.Entry) string {
 		return ""
 	}
 
-	before := c.History.CaseBefore(e.Seq)
+	before := c.replay.CaseBefore(c.History, e.Seq)
 	return c.feeDifference(before, casefile.Facts{Case: before, Draft: e, Instant: e.At})
 }

@@ -78,18 +78,17 @@ func (c *Case) textOfFieldValue(fieldValue *journal.FieldValue) (text string, is
 // is the salted hash that the journal stores in place of the value. The result is nil if the value was erased or has
 // not been loaded.
 func (c *Case) PrivateValue(name string, commitment journal.Commitment) []byte {
-	for _, p := range c.Private {
-		if p.Name == name && len(p.Value) > 0 && record.Commitment(p.Salt, p.Value) == commitment {
-			return p.Value
-		}
-	}
-	return nil
+	return c.indexOf(name)[commitment]
 }
 
 // fields prepares field values for display, by adding their titles and formatting them in the reader's language. The
 // values parameter maps field names to text, as [Case.Values] does. The fields of the application form come first, in
 // the form's order.
 func (c *Case) fields(values map[string]string) []view.Value {
+	if len(values) == 0 { // as for each reminder, so spare the search for a promise
+		return nil
+	}
+
 	typed, told := c.History.TypedPromise()
 	var list []view.Value
 	for _, fieldValue := range c.current().Data {

@@ -26,7 +26,7 @@ var historyDisplays = map[string][]string{
 	"adapters/render":                    {"Handovers", "proofCheckText", "writeJournal"},
 	"adapters/webui/internal/casework":   {"NewJournal", "lastCorrection", "lastReason", "latestActions"},
 	"engine/internal/apicall/casereader": {"hideDuplicateOf"},
-	"engine/internal/convert/presenter":  {"Journal", "dueChanges", "previewLaterSteps", "reasons", "stages"},
+	"engine/internal/convert/presenter":  {"Journal", "dueChanges", "previewLaterSteps", "readReasons", "stages"},
 	"engine/internal/usecase/command":    {"FoldAfter", "textsOf", "withUnseen"},
 	"engine/view":                        {"ForApplicant"},
 }

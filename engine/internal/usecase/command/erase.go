@@ -238,12 +238,13 @@ func textsOf(
 	if keepsReasons {
 		texts.protected = described.ProtectedReasons(entries, private)
 	}
+
+	unprotected := record.IndexPrivate(private)
+	for _, reason := range texts.protected {
+		delete(unprotected, reason.Text)
+	}
 	for i := range entries {
-		entry := &entries[i]
-		if entry.Kind == journal.Erased || entry.Reason.IsZero() || len(record.Find(private, entry.Reason)) == 0 {
-			continue
-		}
-		if len(texts.protecting(entry)) == 0 {
+		if entry := &entries[i]; entry.Kind != journal.Erased && unprotected[entry.Reason] != nil {
 			texts.erasable = append(texts.erasable, record.EntryText(entry.Seq, entry.Reason))
 		}
 	}

@@ -1,0 +1,46 @@
+package presenter
+
+import (
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// privateIndexes caches what a [Case] derives from its personal values. Without it, each entry of a history would read
+// or hash all those values again.
+type privateIndexes struct {
+	private []store.PrivateValue           // what Case.Private was when the cache was filled
+	byName  map[string]record.PrivateIndex // see [Case.indexOf]
+	reasons map[int64]string               // see [Case.reasons]
+	entries int                            // the length of the journal for which reasons was made
+}
+
+// privateIndexes returns c.indexes, after emptying it if c.Private has been replaced or extended.
+func (c *Case) privateIndexes() *privateIndexes {
+	cached := c.indexes.private
+	if len(cached) != len(c.Private) || (len(cached) > 0 && &cached[0] != &c.Private[0]) {
+		c.indexes = privateIndexes{private: c.Private, byName: map[string]record.PrivateIndex{}}
+	}
+	return &c.indexes
+}
+
+// anyName stands for all names in [Case.indexOf].
+const anyName = ""
+
+// indexOf returns the index of the values in c.Private that have the given name.
+func (c *Case) indexOf(name string) record.PrivateIndex {
+	if len(c.Private) == 0 {
+		return nil
+	}
+
+	byName := c.privateIndexes().byName
+	if byName[name] == nil {
+		var named []store.PrivateValue
+		for _, value := range c.Private {
+			if name == anyName || value.Name == name {
+				named = append(named, value)
+			}
+		}
+		byName[name] = record.IndexPrivate(named)
+	}
+	return byName[name]
+}
