@@ -126,31 +126,34 @@ func (p *Printer) periodicSheet(cases []report.CaseRow) sheet {
 
 	// Sort by sector and then by procedure, so that each group is contiguous. Ignore case and accents, so that
 	// different spellings of a name share a row.
-	cases = slices.Clone(cases)
-	slices.SortStableFunc(cases, func(a, b report.CaseRow) int {
-		return cmp.Or(
-			cmp.Compare(i18n.Fold(a.Field), i18n.Fold(b.Field)),
-			cmp.Compare(i18n.Fold(a.Procedure), i18n.Fold(b.Procedure)),
-		)
+	type sortedRow struct {
+		*report.CaseRow
+		field, procedure string
+	}
+	sorted := make([]sortedRow, len(cases))
+	for i := range cases {
+		sorted[i] = sortedRow{&cases[i], i18n.Fold(cases[i].Field), i18n.Fold(cases[i].Procedure)}
+	}
+	slices.SortStableFunc(sorted, func(a, b sortedRow) int {
+		return cmp.Or(cmp.Compare(a.field, b.field), cmp.Compare(a.procedure, b.procedure))
 	})
 
 	total := addLine(p.Tr("Total"), "")
 	var ofField, ofProcedure []any
-	for i := range cases {
-		c := &cases[i]
-		isNextField := i == 0 || i18n.Fold(c.Field) != i18n.Fold(cases[i-1].Field)
+	for i, c := range sorted {
+		isNextField := i == 0 || c.field != sorted[i-1].field
 		if isNextField {
 			ofField = addLine(cmp.Or(c.Field, p.Tr("No field given")), "")
 		}
 		// Start a new row in a new sector even if the procedure's name is the same, so that each sector's rows add up
 		// to its subtotal.
-		if isNextField || i18n.Fold(c.Procedure) != i18n.Fold(cases[i-1].Procedure) {
+		if isNextField || c.procedure != sorted[i-1].procedure {
 			ofProcedure = addLine("", c.Procedure)
 		}
 
-		countPeriodic(c, total)
-		countPeriodic(c, ofField)
-		countPeriodic(c, ofProcedure)
+		countPeriodic(c.CaseRow, total)
+		countPeriodic(c.CaseRow, ofField)
+		countPeriodic(c.CaseRow, ofProcedure)
 	}
 
 	// The notes go under the procedures, because that column is wide already.

@@ -30,6 +30,7 @@ func reportOverviewCmd(app *app) *cobra.Command {
 
 			// Request a row per case only for a workbook, because the rows require reading the period's journals.
 			query.Rows = format == "xlsx"
+			query.WithoutPraise = query.Rows // a district's workbook has none
 			doc, err := report.For(s.Client).Overview(ctx, query)
 			switch {
 			case err != nil:

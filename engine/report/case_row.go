@@ -1,8 +1,13 @@
 package report
 
 import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/domain/journal"
@@ -90,4 +95,70 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 // boundsOf converts an inclusive range of dates to its first and last instants, in the time zone of district d.
 func boundsOf(d *presenter.District, first, last calendar.Date) (from, to time.Time) {
 	return d.Calendar().Midnight(first), d.Calendar().Midnight(last + 1).Add(-calendar.Tick)
+}
+
+// rowList collects [City.Rows], the list of individual cases that is exported to a spreadsheet. It gets a row for each
+// application that was pending at some time in the period.
+type rowList struct {
+	period dateRange
+	logs   []string // the districts whose cases the caller may list
+	rows   []CaseRow
+	// fields holds the sector (CaseRow.Field) of each procedure, by its normalised title.
+	fields map[string]namedField
+}
+
+// namedField is the sector that one case's version of its procedure names.
+type namedField struct {
+	field string
+	// rank decides between versions that disagree. The greatest is that of the newest case that has ended.
+	rank string
+}
+
+// needs reports whether the list must see a case whose last entry has the given date. A case that ended before the
+// period cannot count in it.
+func (l *rowList) needs(hasEnded bool, changed calendar.Date) bool {
+	return !hasEnded || changed >= l.period.first
+}
+
+// add adds the row of c, if the period counts c. The case's History must be loaded.
+func (l *rowList) add(c *presenter.Case) {
+	if !l.needs(c.File.Ended(), c.Calendar().DateOf(c.File.At)) || !slices.Contains(l.logs, c.File.District) {
+		return
+	}
+	row := rowOfCase(c, l.period.first, l.period.last)
+	if row.IsCounted() { // a child case, for example, is not
+		l.rows = append(l.rows, row)
+	}
+
+	// A procedure version may have no sector. Do not let it erase the sector that another version names.
+	title := i18n.Fold(row.Procedure)
+	rank := fmt.Sprint(c.File.Ended(), " ", c.File.District, " ", c.File.ID)
+	if row.Field != "" && rank > l.fields[title].rank {
+		l.fields[title] = namedField{row.Field, rank}
+	}
+}
+
+// sorted returns the rows in order of receipt. The result is not nil.
+func (l *rowList) sorted() []CaseRow {
+	// The spreadsheet groups the rows by sector and then by procedure. Give all rows of a procedure the same sector, so
+	// that the procedure appears once, whichever versions its cases have.
+	rows := nonNil(l.rows)
+	for i := range rows {
+		rows[i].Field = l.fields[i18n.Fold(rows[i].Procedure)].field
+	}
+
+	slices.SortFunc(rows, func(a, b CaseRow) int {
+		return cmp.Or(cmp.Compare(a.Received, b.Received), cmp.Compare(a.Number, b.Number))
+	})
+	return rows
+}
+
+// newRowList returns an empty list for the overview of a single district.
+func (o *overview) newRowList(ctx context.Context) (*rowList, error) {
+	logs, err := o.Districts.Logs(ctx, o.districts[0])
+	if err != nil {
+		return nil, err
+	}
+	logs, err = o.Rights.Allowed(ctx, auth.OpCaseList, logs)
+	return &rowList{period: o.period, logs: logs, fields: map[string]namedField{}}, err
 }

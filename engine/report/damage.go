@@ -30,13 +30,18 @@ func (c *call) streamUndamaged(ctx context.Context, reader *periodReader) error 
 	for _, id := range damaged {
 		isDamaged[id] = true
 	}
-	never := func(store.Record) bool { return false }
-	return reader.stream(ctx, 1, never, func(rec store.Record) error {
-		if isDamaged[rec.Case] {
-			return nil
+	for rec, err := range reader.store.Log(ctx, reader.district, 0) {
+		if err != nil {
+			return err
 		}
-		return reader.visit(rec)
-	})
+		if isDamaged[rec.Case] {
+			continue
+		}
+		if err := reader.visit(rec); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // deselectDamaged removes the cases with damaged journals from reader.cases, so that they are not read. It reports

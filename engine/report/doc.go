@@ -26,7 +26,7 @@
 //
 // Report, Procedure and WorkLog compute every figure from journals. They use the stored summaries to select the cases
 // that are open or were active in the period, so their cost does not grow with earlier history. They read a district's
-// whole log if the period has no start, if the client shows a past time, or while the summaries are being rebuilt.
+// whole log if the period has no start, or while the summaries are being rebuilt.
 //
 // # Scope
 //

@@ -10,7 +10,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/internal/storage/record"
@@ -80,15 +79,11 @@ func (c *call) readRecords(ctx context.Context, query logQuery, visit func(store
 		return c.streamUndamaged(ctx, &reader)
 	}
 
-	// The summaries of these cases may be missing or out of date, so they are selected from their journals.
-	unsummarised, err := c.Node.Summaries.Unsummarised(ctx, query.district)
-	if err != nil {
-		return err
+	selectCases := c.selectInPresent
+	if c.IsPast {
+		selectCases = c.selectInPast
 	}
-	if err := reader.selectBySummaries(ctx); err != nil {
-		return err
-	}
-	if err := reader.selectByJournals(ctx, unsummarised); err != nil {
+	if err := selectCases(ctx, &reader); err != nil {
 		return err
 	}
 	if err := c.deselectDamaged(ctx, &reader); err != nil {
@@ -98,10 +93,38 @@ func (c *call) readRecords(ctx context.Context, query logQuery, visit func(store
 	return reader.read(ctx)
 }
 
+// selectInPresent fills reader.cases for a report as of now.
+func (c *call) selectInPresent(ctx context.Context, reader *periodReader) error {
+	// The summaries of these cases may be missing or out of date, so they are selected from their journals.
+	unsummarised, err := c.Node.Summaries.Unsummarised(ctx, reader.district)
+	if err != nil {
+		return err
+	}
+	if err := reader.selectBySummaries(ctx); err != nil {
+		return err
+	}
+	return reader.selectByJournals(ctx, unsummarised)
+}
+
+// selectInPast fills reader.cases for a report as of a past time.
+func (c *call) selectInPast(ctx context.Context, reader *periodReader) error {
+	past, err := c.List.Past(ctx, reader.district)
+	if err != nil {
+		return err
+	}
+	for i := range past.Ended {
+		if summary := &past.Ended[i]; reader.selects(summary.Opened, summary.Received, summary.Changed, true) {
+			reader.addSummary(summary)
+		}
+	}
+	return reader.selectByJournals(ctx, past.Others)
+}
+
 // hasSummaries reports whether the stored summaries of a district's cases can be used to select cases for a report. It
-// returns false if the call is about a past time, or while the summaries are being built or rebuilt.
+// returns false while the summaries are being built or rebuilt.
 func (c *call) hasSummaries(ctx context.Context, district string) (bool, error) {
-	logs, err := c.Node.Scheduler.Progress(ctx, district)
+	summarised := c.ForLookup().Node // a view of the past has no summaries of its own
+	logs, err := summarised.Scheduler.Progress(ctx, district)
 	if err != nil {
 		return false, err
 	}
@@ -109,7 +132,7 @@ func (c *call) hasSummaries(ctx context.Context, district string) (bool, error) 
 		return false, nil
 	}
 
-	isObsolete, err := c.Node.Summaries.HasObsolete(ctx, logs[0])
+	isObsolete, err := summarised.Summaries.HasObsolete(ctx, logs[0])
 	if err != nil {
 		return false, err
 	}
@@ -120,7 +143,7 @@ func (c *call) hasSummaries(ctx context.Context, district string) (bool, error) 
 const endOfLog = math.MaxInt64
 
 // periodReader reads the journals of the cases that a report needs for a period, without reading the district's whole
-// log. Fill the cases map with selectBySummaries and selectByJournals, and then call read.
+// log. Fill the cases map with [call.selectInPresent] or [call.selectInPast], and then call read.
 type periodReader struct {
 	logQuery
 	store store.Store
@@ -167,13 +190,17 @@ func (r *periodReader) selectBySummaries(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-
-			// A confidential case's summary hides whether it is a child case, so assume that it may be one.
-			isFiled := !summary.Group().IsChild() && !summary.Group().IsConfidential()
-			r.cases[summary.Case] = &selectedCase{opened: summary.Opened, isFiled: isFiled, length: summary.Seq}
+			r.addSummary(&summary)
 		}
 	}
 	return nil
+}
+
+// addSummary adds the case with the given summary to r.cases.
+func (r *periodReader) addSummary(summary *store.Summary) {
+	// A confidential case's summary hides whether it is a child case, so assume that it may be one.
+	isFiled := !summary.Group().IsChild() && !summary.Group().IsConfidential()
+	r.cases[summary.Case] = &selectedCase{opened: summary.Opened, isFiled: isFiled, length: summary.Seq}
 }
 
 // selectByJournals loads the journals of the given cases, and adds the cases that match the query to r.cases. It is
@@ -193,7 +220,7 @@ func (r *periodReader) selectByJournals(ctx context.Context, ids []uuid.UUID) er
 				r.cases[id] = &selectedCase{length: math.MaxInt64}
 				continue
 			}
-			if c := folded.Case; r.selects(c) {
+			if c := folded.Case; r.selects(c.Opened, c.CountsFrom(), c.At, c.Ended()) {
 				r.cases[id] = &selectedCase{opened: c.Opened, isFiled: c.Parent.Case == "", length: c.Seq}
 			}
 		}
@@ -204,11 +231,11 @@ func (r *periodReader) selectByJournals(ctx context.Context, ids []uuid.UUID) er
 // selects reports whether a report needs the case for the query's period. A case that was opened by the end of the
 // period is needed if it is still open, or has changed since the period began. For cases that were opened after the
 // period, see logQuery.withLater.
-func (q *logQuery) selects(c *casefile.Case) bool {
-	if !c.Opened.After(q.to) {
-		return !c.Ended() || !c.At.Before(q.from)
+func (q *logQuery) selects(opened, received, changed time.Time, hasEnded bool) bool {
+	if !opened.After(q.to) {
+		return !hasEnded || !changed.Before(q.from)
 	}
-	return q.withLater && (!c.Ended() || !c.CountsFrom().After(q.to))
+	return q.withLater && (!hasEnded || !received.After(q.to))
 }
 
 // read calls r.visit for every journal record of the cases in r.cases, keeping each journal in order.
@@ -235,13 +262,13 @@ func (r *periodReader) read(ctx context.Context) error {
 		return err
 	}
 
-	if err := r.stream(ctx, start, r.isLaterOpening, r.visitIfNext); err != nil {
+	if err := r.scan(ctx, start); err != nil {
 		return err
 	}
-
-	hasUnvisitedRecords := func(c *selectedCase) bool { return c.visited < c.length }
-	return r.readJournals(ctx, endOfLog, hasUnvisitedRecords)
+	return r.readJournals(ctx, endOfLog, (*selectedCase).hasUnvisitedRecords)
 }
+
+func (c *selectedCase) hasUnvisitedRecords() bool { return c.visited < c.length }
 
 // firstFiled returns the first case in r.cases that was opened since the period began, or nil if there is none. The
 // opening of that case shows where the period begins in the district's log. Cases that may be child cases are ignored,
@@ -285,34 +312,37 @@ func (r *periodReader) openingPosition(ctx context.Context, id uuid.UUID) (int64
 	return endOfLog, nil
 }
 
-// stream calls visit for each record of the district's log, beginning at position start. It stops before the first
-// record for which isEnd returns true.
-func (r *periodReader) stream(
-	ctx context.Context, start int64, isEnd func(store.Record) bool, visit func(store.Record) error,
-) error {
+// scan reads the district's log from position start, and passes a record to r.visit if it is the next unvisited record
+// of a case in r.cases. Other records are ignored, so that each journal is visited once and in order.
+//
+// The scan stops after the period, or when no case has unvisited records. The latter matters in a view of the past,
+// which would otherwise read all the later records, only to hide them.
+func (r *periodReader) scan(ctx context.Context, start int64) error {
+	unfinished := 0
+	for _, c := range r.cases {
+		if c.hasUnvisitedRecords() {
+			unfinished++
+		}
+	}
+
 	for rec, err := range r.store.Log(ctx, r.district, start-1) {
-		if err != nil {
+		if err != nil || r.isLaterOpening(rec) {
 			return err
 		}
-		if isEnd(rec) {
-			return nil
+		c := r.cases[rec.Case]
+		if c == nil || rec.Seq != c.visited+1 {
+			continue
 		}
-		if err := visit(rec); err != nil {
+
+		c.visited = rec.Seq
+		if c.visited == c.length {
+			unfinished--
+		}
+		if err := r.visit(rec); err != nil || unfinished == 0 {
 			return err
 		}
 	}
 	return nil
-}
-
-// visitIfNext passes a log record to r.visit if the record belongs to a case in r.cases and is the next unvisited
-// record of that case. Other records are ignored, so that each journal is visited once and in order.
-func (r *periodReader) visitIfNext(rec store.Record) error {
-	c := r.cases[rec.Case]
-	if c == nil || rec.Seq != c.visited+1 {
-		return nil
-	}
-	c.visited = rec.Seq
-	return r.visit(rec)
 }
 
 // readJournals loads the journals of the cases in r.cases for which isWanted returns true. It calls r.visit for each

@@ -3,6 +3,7 @@ package report
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -12,7 +13,6 @@ import (
 	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
-	"github.com/motcua/motcua/engine/internal/lib/cache"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -22,7 +22,7 @@ import (
 // so that the overview does not praise them.
 func (o *overview) addPatterns(ctx context.Context, district string) error {
 	family := o.doc.Family(finding.OfficePatterns)
-	surveyed, err := o.newSurvey(ctx, o.described[district], &finding.Survey{})
+	surveyed, err := o.newSurvey(ctx, o.described[district], &finding.Survey{OnlyOffices: true})
 	if err != nil {
 		return err
 	}
@@ -48,27 +48,54 @@ func (o *overview) addPatterns(ctx context.Context, district string) error {
 	return nil
 }
 
-// patternsTTL is how long the findings about patterns across a busy district's cases are cached. Such a district's log
-// is too costly to read for every overview.
-const patternsTTL = 15 * time.Minute
+const (
+	// patternsTTL is how long the findings about patterns across a busy district's cases are reused, although the
+	// district has changed. Such a district's log is too costly to read for every overview.
+	patternsTTL = 15 * time.Minute
+	// maxCachedPatterns is the capacity of the cache of those findings, in pairs of district and period.
+	maxCachedPatterns = 1000
+)
+
+type patternsKey struct {
+	district string
+	period   view.Period
+}
 
 // cachedPatterns is a cache entry. It holds the findings about patterns across a district's cases for one period, as
 // computed at readAt. Entries are shared between calls, so they must not be modified.
 type cachedPatterns struct {
 	found  []finding.OfficeFinding
-	period view.Period
 	readAt time.Time
+	isBusy bool     // the search read more than maxFreshReads journal entries
+	ends   []logEnd // where the logs ended; nil if the findings must not be taken for exact
+}
+
+// logEnd says how many entries a district's log and its configuration log have, and how many more a query has added in
+// memory.
+type logEnd struct {
+	log, configLog int64
+	projected      int
 }
 
 // findOrReuse returns the suspicious patterns across a district's cases in the overview's period, such as handling easy
-// cases first. The search can be slow, so its result is cached for patternsTTL if it read more than maxFreshReads
-// journal entries. The cache describes the present, so an overview of a past time bypasses it.
+// cases first. The search can be slow, so its result is reused until the district changes, and in a busy district for
+// at least patternsTTL. The cache describes the present, so an overview of a past time bypasses it.
 func (o *overview) findOrReuse(ctx context.Context, district string, s *survey) ([]finding.OfficeFinding, error) {
-	shared := cache.Shared[string, cachedPatterns](&o.Today.Node.Caches)
-	last, ok := shared.Get(district)
+	if o.isOfPast() {
+		found, _, err := o.findInOffices(ctx, s)
+		return found, err
+	}
+
+	shared := sharedCache[patternsKey, cachedPatterns](o.call, maxCachedPatterns)
+	key := patternsKey{district, o.doc.Period}
+	ends, err := o.logEnds(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	last, _ := shared.Get(key)
 	// Without Abs, a cache entry would outlast patternsTTL after the system clock is set back.
-	isCurrent := ok && last.period == o.doc.Period && o.At.Sub(last.readAt).Abs() < patternsTTL
-	if isCurrent && !o.isOfPast() {
+	isRecent := last.isBusy && o.At.Sub(last.readAt).Abs() < patternsTTL
+	if isRecent || (ends != nil && slices.Equal(ends, last.ends)) {
 		return last.found, nil
 	}
 
@@ -76,10 +103,33 @@ func (o *overview) findOrReuse(ctx context.Context, district string, s *survey) 
 	if err != nil {
 		return nil, err
 	}
-	if entries > maxFreshReads && !o.isOfPast() {
-		shared.Put(district, cachedPatterns{found: found, period: o.doc.Period, readAt: o.At})
+	if damaged, _ := o.DamagedCases(); len(damaged) > 0 { // a repair changes no log's length
+		ends = nil
 	}
+	shared.Put(key, cachedPatterns{found: found, readAt: o.At, isBusy: entries > maxFreshReads, ends: ends}, 1)
 	return found, nil
+}
+
+// logEnds returns the ends of the logs of a district and of the districts that were merged into it. It returns nil if
+// one of them has an entry that is too recent for the overview.
+func (o *overview) logEnds(ctx context.Context, district string) (ends []logEnd, err error) {
+	logs, err := o.Districts.Logs(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	heads, err := o.Store.Districts(ctx, logs...)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, head := range heads {
+		projected, err := o.List.Projected(ctx, head.Name)
+		if err != nil || head.Last.After(o.At) {
+			return nil, err
+		}
+		ends = append(ends, logEnd{log: head.Log, configLog: head.ConfigLog, projected: len(projected)})
+	}
+	return ends, nil
 }
 
 // findInOffices searches for suspicious patterns across many cases, such as a unit that handles easy cases first. The

@@ -57,6 +57,8 @@ type Survey struct {
 	Owner Owner
 	// Each, if set, is called with each case's history up to To. Procedure restricts these calls, but Unit does not.
 	Each func(h *history.History)
+	// OnlyOffices saves the work of examining each case by itself, so that Offices is the only result.
+	OnlyOffices bool
 
 	// Cases holds the findings about single cases as they stood at the end of the period, sorted by time and then by
 	// case. A finding that no longer held by then, or has been refuted since, is omitted.
@@ -293,6 +295,9 @@ func (s *Survey) finishEnded(entryTime time.Time) error {
 	}
 
 	page := s.take(ids)
+	if s.OnlyOffices {
+		return nil
+	}
 	if err := s.addEntriesAhead(page); err != nil {
 		return err
 	}
@@ -395,6 +400,9 @@ func (s *Survey) startHistory(id string, first *journal.Entry) (*history.History
 // Finish completes the survey of one district's log and sorts the results. Call it after the last [Survey.Add], and
 // before reading Cases, Offices, Sum or Breakdowns.
 func (s *Survey) Finish() error {
+	if s.OnlyOffices {
+		clear(s.open)
+	}
 	for ids := range slices.Chunk(slices.Sorted(maps.Keys(s.open)), surveyPage) {
 		if err := s.finishPage(s.take(ids)); err != nil {
 			return err

@@ -1,9 +1,11 @@
 package pagetest
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestSignInRedirectsUserWhoHandlesNoCasesToAdminAuditOrOverviewPageByRole(t *testing.T) {
@@ -33,5 +35,26 @@ func TestOfficerOfDivisionThatOwnsStepLandsOnWorklistAfterSignIn(t *testing.T) {
 	act, _ := newLicence(t)
 	if got := act.get("binh", "/?signed-in").Header().Get("Location"); got != "/" {
 		t.Errorf("Bình lands on %q, want her work list", got)
+	}
+}
+
+func TestMyUnitPageDoesNotLoadFinishedCasesAgain(t *testing.T) {
+	loadsWith := func(finished int) int64 {
+		p := newFixture(t)
+		for range finished {
+			p.workIn("xa-a", "submit", "sign")
+		}
+		p.transition(p.fileCase("Trần Thị Nở"), "an", "submit")
+		p.check(p.Advance(t.Context(), monday.Add(time.Hour)))
+		p.check(p.RunOnce(t.Context()))
+
+		p.expect(p.get("an", "/?tab=unit"), http.StatusOK)
+		p.store.reads()
+		p.expectLines(p.getInEnglish("chi", "/?tab=unit"), fmt.Sprintf("Leaders 0 1 0 of %d 0", finished))
+		return p.store.reads()[1]
+	}
+
+	if few, many := loadsWith(2), loadsWith(20); few != many {
+		t.Errorf("the page loads %d journals after 2 finished cases, and %d after 20", few, many)
 	}
 }

@@ -26,7 +26,16 @@ type Activity struct {
 	WithConfidential bool
 	// WithUncounted includes all voided cases. Without it, a voided case is included only if statistics count it.
 	WithUncounted bool
+	// WithLater includes the ended cases that were received after the period.
+	WithLater bool
+	// Known, if not nil, is offered the summaries of those cases in a district's log that the caller may see, and that
+	// have had no entry since they were summarised. It returns the cases that need not be loaded or visited.
+	Known func(log string, summaries []store.Summary) map[uuid.UUID]bool
 }
+
+// activePageSize is the number of cases that [Lister.EachActive] loads at once. It is small because each case keeps its
+// history and time breakdown in memory until its whole page has been visited.
+const activePageSize = 100
 
 // EachActive calls visit once for each of a district's cases that may count in a report on a period. It includes the
 // cases of districts that were merged into this district. Check the caller's permission to see the report first.
@@ -49,10 +58,11 @@ func (l *Lister) EachActive(ctx context.Context, district string, of Activity, v
 			return err
 		}
 
-		for page := range slices.Chunk(store.Keys(log, ids), snapshot.PageSize) {
+		for page := range slices.Chunk(store.Keys(log, ids), activePageSize) {
 			if err := l.visitActive(ctx, page, of, visit); err != nil {
 				return err
 			}
+			l.Node.Cases.ForgetRead()
 		}
 	}
 	return nil
@@ -71,34 +81,69 @@ func (l *Lister) activeIDs(ctx context.Context, log string, of Activity) ([]uuid
 		return nil, err
 	}
 
-	// Include every case whose summary is missing or stale.
-	ids, err := l.Node.Summaries.Unsummarised(ctx, log)
+	cal := described.Calendar()
+	changed := store.SummaryQuery{
+		District:  log,
+		Procedure: of.Procedure,
+		Changed:   store.TimeRange{From: cal.Midnight(of.First)},
+		Order:     store.ByChange,
+	}
+	if !of.WithLater {
+		changed.Received.Until = cal.Midnight(of.Last + 1)
+	}
+	summaries, ids, err := l.openOrChanged(ctx, changed)
 	if err != nil {
-		return nil, errmap.Wrap(err)
+		return nil, err
 	}
 
-	// Run two queries: one for open cases, and one for cases that changed since the period began. The second includes
-	// open cases too, so that a case is not missed if it ends while the queries run.
-	cal := described.Calendar()
-	open := store.SummaryQuery{Status: store.Open, Order: store.ByDue}
-	changed := store.SummaryQuery{
-		Changed:  store.TimeRange{From: cal.Midnight(of.First)},
-		Received: store.TimeRange{Until: cal.Midnight(of.Last + 1)},
-		Order:    store.ByChange,
+	isStale := setOf(ids)
+	for i := range summaries {
+		ids = append(ids, summaries[i].Case)
 	}
-	for _, query := range []store.SummaryQuery{open, changed} {
-		query.District = log
-		query.Procedure = of.Procedure
-		for summary, err := range store.AllSummaries(ctx, l.Store, query) {
-			if err != nil {
-				return nil, errmap.Wrap(err)
-			}
-			ids = append(ids, summary.Case)
-		}
+	if of.Known != nil && l.Who.Service == nil { // any case may be hidden from a service
+		isKnown := of.Known(log, slices.DeleteFunc(summaries, func(summary store.Summary) bool {
+			return isStale[summary.Case] || summary.Group().IsConfidential()
+		}))
+		ids = slices.DeleteFunc(ids, func(id uuid.UUID) bool { return isKnown[id] })
 	}
 
 	slices.SortFunc(ids, record.CompareIDs)
 	return slices.Compact(ids), nil
+}
+
+// openOrChanged returns the summaries of the cases that are open, or that were received and changed within the ranges
+// in changed. A case can occur twice. stale lists the district's cases for which no summary can tell.
+func (l *Lister) openOrChanged(
+	ctx context.Context, changed store.SummaryQuery,
+) (summaries []store.Summary, stale []uuid.UUID, err error) {
+	if l.IsPast {
+		past, err := l.Past(ctx, changed.District)
+		for _, summary := range past.Ended {
+			if changed.Changed.Contains(summary.Changed) && changed.Received.Contains(summary.Received) {
+				summaries = append(summaries, summary)
+			}
+		}
+		return summaries, slices.Clone(past.Others), err
+	}
+
+	stale, err = l.Node.Summaries.Unsummarised(ctx, changed.District)
+	if err != nil {
+		return nil, nil, errmap.Wrap(err)
+	}
+
+	// The second query includes open cases too, so that a case is not missed if it ends while the queries run.
+	open := store.SummaryQuery{
+		District: changed.District, Procedure: changed.Procedure, Status: store.Open, Order: store.ByDue,
+	}
+	for _, query := range []store.SummaryQuery{open, changed} {
+		for summary, err := range store.AllSummaries(ctx, l.Store, query) {
+			if err != nil {
+				return nil, nil, errmap.Wrap(err)
+			}
+			summaries = append(summaries, summary)
+		}
+	}
+	return summaries, stale, nil
 }
 
 // visitActive loads a page of candidate cases for a report on a period. It calls visit for each case that the Activity
@@ -111,7 +156,7 @@ func (l *Lister) visitActive(ctx context.Context, page []store.Key, of Activity,
 
 	var selected []store.Key
 	for i := range items {
-		if of.selects(items[i].Case) {
+		if of.Selects(items[i].Case) {
 			selected = append(selected, items[i].Key())
 		}
 	}
@@ -136,10 +181,10 @@ func (l *Lister) visitActive(ctx context.Context, page []store.Key, of Activity,
 	return nil
 }
 
-// selects reports whether a report on the period a.First to a.Last needs to examine a case. The case must pass the
+// Selects reports whether a report on the period a.First to a.Last needs to examine a case. The case must pass the
 // filters on procedure and confidentiality. It must also be open, or have been received by the end of the period and
 // changed since its start.
-func (a Activity) selects(c *presenter.Case) bool {
+func (a Activity) Selects(c *presenter.Case) bool {
 	if c.Machine.Confidential && !a.WithConfidential {
 		return false
 	}
@@ -148,7 +193,8 @@ func (a Activity) selects(c *presenter.Case) bool {
 	}
 
 	cal := c.Calendar()
-	wasActive := cal.DateOf(c.File.CountsFrom()) <= a.Last && cal.DateOf(c.File.At) >= a.First
+	wasReceived := a.WithLater || cal.DateOf(c.File.CountsFrom()) <= a.Last
+	wasActive := wasReceived && cal.DateOf(c.File.At) >= a.First
 	return wasActive || !c.File.Ended()
 }
 

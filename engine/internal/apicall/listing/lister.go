@@ -26,6 +26,7 @@ type Lister struct {
 	rights *authz.Checker
 	read   *casereader.Reader
 	find   *lookup.Finder
+	pasts  map[string]Past // caches the results of [Lister.Past], by district
 }
 
 // New returns a Lister for the API call that s belongs to.

@@ -23,13 +23,25 @@ import (
 // such as buck-passing or a long delay. The result is cached in c. c.History must be loaded.
 func (c *Case) Found() []finding.Finding {
 	if !c.hasFound {
-		c.found = finding.Find(c.ConfigLog, c.History)
-		c.hasFound = true
-		if c.Replacement != finding.NotReplaced {
-			c.found = finding.Replaced(c.found)
-		}
+		c.setFound(finding.Find(c.ConfigLog, c.History))
 	}
 	return c.found
+}
+
+// FoundExpires returns the time from which the result of [Case.Found] could change without a new entry, or zero if
+// there is none; see [finding.FindWithNext]. Call it before Found, which then need not search again.
+func (c *Case) FoundExpires() time.Time {
+	found, next := finding.FindWithNext(c.ConfigLog, c.History)
+	c.setFound(found)
+	return next
+}
+
+func (c *Case) setFound(found []finding.Finding) {
+	c.found = found
+	c.hasFound = true
+	if c.Replacement != finding.NotReplaced {
+		c.found = finding.Replaced(c.found)
+	}
 }
 
 // Findings returns the case's findings for display, each with the explanations that officers gave in answer.

@@ -69,6 +69,12 @@ func (c *Cache[K, V]) Get(key K) (value V, ok bool) {
 // Put caches value under key, replacing any previous value.
 func (c *Cache[K, V]) Put(key K, value V) { c.values.Store(key, value) }
 
+// GetOrPut returns the value cached for key. If there is none, it caches and returns value.
+func (c *Cache[K, V]) GetOrPut(key K, value V) V {
+	stored, _ := c.values.LoadOrStore(key, value)
+	return stored.(V)
+}
+
 // Delete removes the value cached for key, if any.
 func (c *Cache[K, V]) Delete(key K) { c.values.Delete(key) }
 
