@@ -282,9 +282,9 @@ func (b *builder) collectBesides(ctx context.Context, district string, found []u
 	if err := b.ProjectDistrict(ctx, district); err != nil {
 		return err
 	}
-	changed, err := b.Node.Summaries.Unsummarised(ctx, district)
+	changed, err := b.withoutSummary(ctx, district)
 	if err != nil {
-		return errmap.Wrap(err)
+		return err
 	}
 	keyed, err := b.withKeyed(ctx, district, found) // summaries do not contain the key
 	if err != nil {
@@ -322,6 +322,17 @@ func (b *builder) collectBesides(ctx context.Context, district string, found []u
 		b.loaded[i].needsTextCheck = needsTextCheck
 	}
 	return nil
+}
+
+// withoutSummary returns the cases of a district that may match the query, but whose summaries do not describe the
+// query's time. In a query about the past, that is every case, unless only open cases can match.
+func (b *builder) withoutSummary(ctx context.Context, district string) ([]uuid.UUID, error) {
+	if filter := b.summaryQuery(district); b.IsPast && (filter.Status == store.Open || !filter.Late.IsZero()) {
+		past, err := b.Past(ctx, district)
+		return slices.Clone(past.Others), err
+	}
+	ids, err := b.Node.Summaries.Unsummarised(ctx, district)
+	return ids, errmap.Wrap(err)
 }
 
 func setOf(ids []uuid.UUID) map[uuid.UUID]bool {

@@ -89,6 +89,28 @@ func TestPagesOfSearchEqualTheWholeList(t *testing.T) {
 	}
 }
 
+func TestEarlierListOfOpenCasesLoadsNoCaseThatHadEnded(t *testing.T) {
+	counter := &journalCounter{Store: memory.New(memory.Config{Virtual: true})}
+	c := CityWith(t, engine.Config{Store: counter}, ProcedureTexts["permit"])
+	ids := openNamed(c, slices.Repeat([]string{"Lê An"}, 20))
+	grant := func(ids []string, at time.Time) {
+		for _, id := range ids {
+			c.MustDo(id, "pass", "binh", at)
+			c.MustDo(id, "sign", "chi", at)
+			c.MustDo(id, "give", "an", at)
+		}
+		Must(t, c.RunOnce(t.Context()))
+	}
+	grant(ids[2:], Monday.Add(time.Hour))
+	grant(ids[:1], Monday.Add(3*time.Hour))
+
+	counter.journals.Store(0)
+	got := c.AsOf(Monday.Add(2 * time.Hour)).CaseIDs(view.Query{Open: true})
+	if n := counter.journals.Load(); !slices.Equal(got, ids[:2]) || n > 4 {
+		t.Errorf("the list has %q and loads %d cases, want %q and at most 4", got, n, ids[:2])
+	}
+}
+
 // Each change is followed by a note, and the case as of each note must offer what it offered then.
 func TestEarlierViewOfCaseOffersTheDestinationsOfThatTime(t *testing.T) {
 	counter := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
