@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -103,15 +102,15 @@ type rowList struct {
 	period dateRange
 	logs   []string // the districts whose cases the caller may list
 	rows   []CaseRow
-	// fields holds the sector (CaseRow.Field) of each procedure, by its normalised title.
+	// fields holds the sector (CaseRow.Field) of each procedure, by its normalised title. If the cases' versions of a
+	// procedure disagree, the latest decides.
 	fields map[string]namedField
 }
 
-// namedField is the sector that one case's version of its procedure names.
+// namedField is the sector that a version of a procedure names.
 type namedField struct {
-	field string
-	// rank decides between versions that disagree. The greatest is that of the newest case that has ended.
-	rank string
+	field   string
+	version int
 }
 
 // needs reports whether the list must see a case whose last entry has the given date. A case that ended before the
@@ -132,9 +131,8 @@ func (l *rowList) add(c *presenter.Case) {
 
 	// A procedure version may have no sector. Do not let it erase the sector that another version names.
 	title := i18n.Fold(row.Procedure)
-	rank := fmt.Sprint(c.File.Ended(), " ", c.File.District, " ", c.File.ID)
-	if row.Field != "" && rank > l.fields[title].rank {
-		l.fields[title] = namedField{row.Field, rank}
+	if row.Field != "" && c.File.Version > l.fields[title].version {
+		l.fields[title] = namedField{row.Field, c.File.Version}
 	}
 }
 

@@ -4,12 +4,18 @@ import (
 	"encoding/json"
 	"errors"
 	"math/rand/v2"
+	"slices"
+	"strconv"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/report"
 )
@@ -105,6 +111,59 @@ func TestOverviewOfOnlyUnitsLoadsOnlyThePeriodsCasesAndThenOnlyLateCases(t *test
 	}
 }
 
+func TestOnlyUnitsDoesNotChangeOverviewOfSeveralDistricts(t *testing.T) {
+	all := quietWard(t).InDistrict("")
+	got, want := describe(t, all, report.OverviewQuery{OnlyUnits: true}), describe(t, all, report.OverviewQuery{})
+	if got != want {
+		t.Errorf("got %s\nwant %s", got, want)
+	}
+}
+
+func TestRowsHaveTheSectorOfTheLatestVersionThatNamesOne(t *testing.T) {
+	c := overviewCity(t)
+	for i, sector := range []string{"sector: Đất | Land", "sector: Nhà | Housing", ""} {
+		version := strconv.Itoa(2 + i)
+		text := Replaced(ProcedureTexts["permit"], "version: 1", "version: "+version+"\n"+sector)
+		Must(t, ErrOf(admin.For(c.Client).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(text)})))
+		c.Load(Replaced(StaffedWard, "{version: 1}", "{version: "+version+"}"))
+		Must(t, c.Advance(t.Context(), Monday.Add(time.Duration(i+1)*time.Minute)))
+		if id := c.OpenNow(); i == 0 {
+			c.Act(id, "withdraw", "applicant")
+		}
+	}
+
+	ward := report.For(c.InDistrict("ward").InLanguage(i18n.EN))
+	doc, err := ward.Overview(t.Context(), report.OverviewQuery{Rows: true})
+	Must(t, err)
+	if len(doc.Rows) != 3 {
+		t.Fatalf("the rows are %+v, want 3", doc.Rows)
+	}
+	for _, row := range doc.Rows {
+		if row.Field != "Housing" {
+			t.Errorf("case %s has the sector %q, want Housing", row.Number, row.Field)
+		}
+	}
+}
+
+func TestOverviewDoesNotDependOnWhoFilledTheCache(t *testing.T) {
+	c := overviewCity(t)
+	c.WorkAtRandom(1, 120)
+	now, err := c.Now(t.Context())
+	Must(t, err)
+	Must(t, c.Advance(t.Context(), now.Add(time.Minute)))
+	Must(t, c.RunOnce(t.Context()))
+
+	query := report.OverviewQuery{Findings: true, Urgent: true}
+	warm := AnotherNode(t, c.Store, nil)
+	describe(t, warm.InDistrict("ward").InLanguage(i18n.VI), query)
+	for _, officer := range []string{"an", "dung", "hoa", "em"} {
+		want := describe(t, AnotherNode(t, c.Store, nil).AsOfficer("ward", officer).InLanguage(i18n.EN), query)
+		if got := describe(t, warm.AsOfficer("ward", officer).InLanguage(i18n.EN), query); got != want {
+			t.Errorf("%s:\n got %s\nwant %s", officer, got, want)
+		}
+	}
+}
+
 func TestRowsOfAnOverviewLoadEachCaseOnce(t *testing.T) {
 	counter := &loadCounter{Store: quietWard(t).Store}
 	an := AnotherNode(t, counter, nil).AsOfficer("ward", "an")
@@ -136,7 +195,8 @@ func TestOverviewOfThePastLoadsNoCaseThatHadEndedLongBefore(t *testing.T) {
 	}
 }
 
-// disturb sends a few random commands that finish, reopen, annotate or void the ward's cases and their requests.
+// disturb sends a few random commands that finish, reopen, annotate, void or replace the ward's cases and their
+// requests.
 func disturb(c *City, random *rand.Rand) {
 	reason := map[string]any{engine.KeyReason: "Nhầm"}
 	commands := map[string][]engine.Command{
@@ -162,6 +222,15 @@ func disturb(c *City, random *rand.Rand) {
 				c.T.Fatal(err)
 			}
 		}
+	}
+
+	for _, file := range c.Rows("ward") {
+		if !file.Voided || random.IntN(3) > 0 {
+			continue
+		}
+		opening := PermitOpening("")
+		opening.At, opening.Actor, opening.Follows = time.Time{}, "binh", file.ID
+		_, _ = c.OpenCase(c.T.Context(), opening) // fails if it is too late, or the case was replaced already
 	}
 }
 
@@ -204,11 +273,16 @@ func TestOverviewIsTheSameFromTheCacheFromTheJournalsAndInHindsight(t *testing.T
 			}
 		}
 
-		Must(t, c.RunOnce(t.Context()))
-		for at, want := range seen {
-			if got := describe(t, watcher.At(at), queries[0]); got != want {
-				t.Errorf("seed %d, as of %v:\n got %s\nwant %s", seed, at, got, want)
+		if !slices.ContainsFunc(c.Rows("ward"), func(file *casefile.Case) bool { return file.Follows != "" }) {
+			t.Errorf("seed %d replaces no case", seed)
+		}
+		for _, summaries := range []string{"stale", "current"} {
+			for at, want := range seen {
+				if got := describe(t, watcher.At(at), queries[0]); got != want {
+					t.Errorf("seed %d, %s summaries, as of %v:\n got %s\nwant %s", seed, summaries, at, got, want)
+				}
 			}
+			Must(t, c.RunOnce(t.Context()))
 		}
 	}
 }

@@ -26,7 +26,8 @@ type Lister struct {
 	rights *authz.Checker
 	read   *casereader.Reader
 	find   *lookup.Finder
-	pasts  map[string]Past // caches the results of [Lister.Past], by district
+	// lastPast caches the last result of [Lister.Past]. Keeping those of all districts would take too much memory.
+	lastPast Past
 }
 
 // New returns a Lister for the API call that s belongs to.

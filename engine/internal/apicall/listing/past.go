@@ -21,12 +21,14 @@ type Past struct {
 	// Others lists the remaining cases, sorted by id. Their journals must be read. It can include cases that were
 	// opened later.
 	Others []uuid.UUID
+
+	log string // the district
 }
 
 // Past returns the cases that were stored in the given district at the time of the query, which must be in the past.
 func (l *Lister) Past(ctx context.Context, log string) (Past, error) {
-	if past, ok := l.pasts[log]; ok {
-		return past, nil
+	if l.lastPast.log == log {
+		return l.lastPast, nil
 	}
 
 	projected, err := l.Projected(ctx, log)
@@ -38,7 +40,7 @@ func (l *Lister) Past(ctx context.Context, log string) (Past, error) {
 		return Past{}, errmap.Wrap(err)
 	}
 
-	var past Past
+	past := Past{log: log}
 	others := setOf(slices.Concat(projected, stale))
 	existing := store.SummaryQuery{District: log, Opened: store.TimeRange{Until: l.At.Add(calendar.Tick)}}
 	for summary, err := range store.AllSummaries(ctx, l.Today.Store, existing) {
@@ -52,11 +54,7 @@ func (l *Lister) Past(ctx context.Context, log string) (Past, error) {
 		}
 	}
 	past.Others = slices.SortedFunc(maps.Keys(others), record.CompareIDs)
-
-	if l.pasts == nil {
-		l.pasts = map[string]Past{}
-	}
-	l.pasts[log] = past
+	l.lastPast = past
 	return past, nil
 }
 

@@ -100,12 +100,7 @@ func (b *builder) workIndexes() *cache.Recent[string, *workIndex] {
 	}
 
 	shared := cache.Shared[struct{}, *cache.Recent[string, *workIndex]](&b.Today.Node.Caches)
-	indexes, isKnown := shared.Get(struct{}{})
-	if !isKnown {
-		indexes = cache.NewRecent[string, *workIndex](indexGeneration)
-		shared.Put(struct{}{}, indexes)
-	}
-	return indexes
+	return shared.GetOrPut(struct{}{}, cache.NewRecent[string, *workIndex](indexGeneration))
 }
 
 // addLogToWorklist adds one district's cases to an officer's worklist, b.worklist, and updates its totals, such as
