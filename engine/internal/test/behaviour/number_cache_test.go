@@ -132,6 +132,18 @@ func TestWrongGuessOfNumberStillReachesTheNamedCase(t *testing.T) {
 	}
 }
 
+func TestErasureByNumberThatMeetsDamagedChildIsNotSentAgain(t *testing.T) {
+	c := newDamageCity(t, "")
+	parent, child := c.Consult(Monday.Add(time.Hour))
+	number, entries := c.CaseOf("ward", parent).Number, len(c.Entries("ward", parent))
+	c.damage("flipped", child, 1)
+
+	_, err := c.Do(t.Context(), number, Erasure("name"))
+	if added := len(c.Entries("ward", parent)) - entries; added != 1 || !errors.Is(err, errs.ErrCorrupt) {
+		t.Errorf("the erasure added %d entries and returned %v; want one entry and ErrCorrupt", added, err)
+	}
+}
+
 func TestCachedNumberGivesNoAccessFromAnotherDistrict(t *testing.T) {
 	c := StaffedCity(t)
 	c.Load(OtherWard)

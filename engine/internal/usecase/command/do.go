@@ -14,7 +14,8 @@ import (
 // case's id, number or key. Do implements engine.Client.Do.
 func Do(ctx context.Context, scope snapshot.Scope, ref string, cmd Command) (Result, error) {
 	result, err := send(ctx, scope, ref, cmd, executor.guessCase)
-	if mayBeWrongGuess(ref, err) {
+	// An erasure can fail after its entry was committed, and must not be sent twice.
+	if isCommitted := result.Case != ""; !isCommitted && mayBeWrongGuess(ref, err) {
 		return send(ctx, scope, ref, cmd, executor.lookUpCase)
 	}
 	return result, err
