@@ -72,6 +72,24 @@ func TestServerReadsOnlyThoseJournalsForSummariesThatItHasNotJustWritten(t *test
 	wantLoaded("a command that had to read its case", 0)
 }
 
+// Nothing reads an ended case again by itself, so the cache would hide damage to it for ever.
+func TestEndedCaseLeavesTheCacheWithItsSummary(t *testing.T) {
+	s := &journalCounter{Store: inMemory()}
+	c := NewCity(t, s, nil)
+	open, ended := c.Open("").Case, c.Open("").Case
+	c.MustDo(ended, "withdraw", "applicant", Monday)
+	Must(t, c.RunOnce(t.Context()))
+
+	for id, want := range map[string]int64{open: 0, ended: 1} {
+		s.loaded.Store(0)
+		keys := []store.Key{record.CaseKey("ward", id)}
+		Must(t, ErrOf(apicall.Unwrap(c.Engine).Node.Cases.LoadWritten(t.Context(), keys)))
+		if got := s.loaded.Load(); got != want {
+			t.Errorf("%d journals were read, want %d", got, want)
+		}
+	}
+}
+
 // replaceable is a store that can be exchanged for another without the engine's noticing.
 type replaceable struct{ store.Store }
 

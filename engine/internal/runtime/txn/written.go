@@ -11,16 +11,21 @@ import (
 // the row of such a case, and takes the journal from the cache if the row shows that the case has not changed since. It
 // therefore does not notice damage to those stored journals.
 //
-// The journals are shared with the cache, and must not be modified.
+// The journals are shared with the cache, and must not be modified. A case that has ended leaves the cache, because it
+// is unlikely to change again.
 func (cs *Cases) LoadWritten(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
 	var cachedKeys []store.Key
 	var places []int
 	var cached []writtenCase
 	for i, key := range keys {
-		if written, _ := cs.written.Get(key); written.records != nil {
+		written, isCached := cs.written.Get(key)
+		if written.records != nil {
 			cachedKeys = append(cachedKeys, key)
 			places = append(places, i)
 			cached = append(cached, written)
+		}
+		if isCached && written.file.Ended() {
+			cs.written.Delete(key)
 		}
 	}
 	if len(cached) == 0 {
