@@ -112,7 +112,7 @@ func TestReissuingResultClearsRefusalAndApologyFromStatusMessage(t *testing.T) {
 	v.wantSaid("To get the result by post")
 }
 
-func TestReissuingDeliveredResultFailsWithAdviceToReopenCase(t *testing.T) {
+func TestReissuingDeliveredResultFailsWithAdviceToAskForACorrection(t *testing.T) {
 	w := newWorld(t)
 	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.accept()
@@ -121,7 +121,7 @@ func TestReissuingDeliveredResultFailsWithAdviceToReopenCase(t *testing.T) {
 
 	reissue := engine.Command{Event: "reissue", Actor: "alice", Input: input{"reason": marker}}
 	_, err := w.city.Operator().Do(t.Context(), v.number, reissue)
-	if err == nil || !strings.Contains(err.Error(), "ask to reopen the case") {
+	if err == nil || !strings.Contains(err.Error(), engine.Reissue) {
 		t.Errorf("the reissue gave %v", err)
 	}
 }

@@ -118,6 +118,9 @@ func (w *world) prepareOpening(s step) *write {
 		form := pageForm(opening.formBody)
 		maps.Copy(form, url.Values{"procedure": {opening.Procedure}, "received": {opening.Received}, "id": {w.commandID()}, "follows": {"none"}})
 		form.Set("district", opening.District)
+		if s.has("decline") {
+			maps.Copy(form, url.Values{"decline": {"1"}, "decline_reason": {w.mark(wr, engine.KeyReason)}})
+		}
 		wr.path, wr.body, wr.header = "/reception", form, nil
 	}
 	return wr
@@ -179,6 +182,8 @@ func (w *world) fill(wr *write, option *view.Option) formBody {
 			form.Input[f.Name] = strings.ReplaceAll(given, "_", " ")
 		case f.IsDocument():
 			form.Input[f.Name] = documentID(w.document(wr, f.Name))
+		case f.Name == engine.KeyLacks && strings.Contains(given, ","):
+			form.Input[f.Name] = strings.Split(given, ",")
 		case isSelection(f):
 			form.Input[f.Name] = given
 		default:
@@ -427,6 +432,9 @@ func (w *world) prepareCommand(s step) *write {
 		return nil
 	}
 	command := commandBody{Event: s.get("event"), formBody: w.fill(wr, &c.Next[i])}
+	if part := s.get("brings"); part != "" { // a note hands in one of the requested documents
+		command.Input[part] = w.document(wr, part)
+	}
 	if got := w.call(wr.by, http.MethodPost, address+"/options", command); got.ok() {
 		wr.offered = &decode[view.Options](w, got).Options[0]
 		// An optional field that is filled in can make others required. The option is possible only once those are given too.

@@ -50,7 +50,7 @@ func (m *mailbox) afterStep(w *world) {
 
 // hasResult reports whether the applicant of a case has something to collect, or has been refused.
 func hasResult(c *view.CaseDetail) bool {
-	return c.State == "collect" && c.Outcome == "" || c.State == "refused" || c.State == "done" && c.Procedure != "permit"
+	return c.State == "collect" && c.Outcome == "" || c.State == "refused" || c.State == "done" && c.Procedure != "permit" && c.Procedure != "copy"
 }
 
 // claimsResult reports whether a message says that a case has a result or has ended.
@@ -73,7 +73,8 @@ func checkLastMessage(w *world, label string) {
 	isFalse := claimsResult(last) && c.Outcome == "" && !hasResult(c)
 	// A restore sends the status of open cases only.
 	isUnnotified := !claimsResult(last) && hasResult(c) && (c.Outcome == "" || last.index > w.restored || w.restored < 0)
-	if !isFalse && !isUnnotified {
+	hasRefusalInHand := slices.ContainsFunc(w.steps, func(s step) bool { return s.has("decline") && s.get("case") == label })
+	if !isFalse && (!isUnnotified || hasRefusalInHand) {
 		return
 	}
 	switch n := w.readCase(c.ID).ApplicantNotification; {

@@ -162,7 +162,7 @@ func foundTown(t *testing.T) []byte {
 	w.check(w.start())
 	operator := admin.For(w.engine.Operator())
 	for version := 1; version <= 3; version++ {
-		for _, name := range []string{"opinion", "advice", "appraisal", "permit", "survey", "consent", "project", "certificate", "complaint"} {
+		for _, name := range []string{"opinion", "advice", "appraisal", "permit", "survey", "consent", "project", "certificate", "complaint", "copy"} {
 			_, err := operator.Publish(w.ctx, w.procedureFile(name, version))
 			w.check(err)
 		}

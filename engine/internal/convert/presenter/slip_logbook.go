@@ -39,7 +39,7 @@ func (c *Case) LogbookRow() view.SlipCase {
 		Applicant:  c.Applicant(),
 		Contact:    address + textIf(address != "" && phone != "", ", ") + phone,
 		ResultBy:   resultBy,
-		Decided:    day(c.History.Decided()),
+		Decided:    textIf(!c.History.WasDeclined(), day(c.History.Decided())),
 		HandedOver: day(c.History.HandedOver()),
 	}
 
@@ -59,7 +59,7 @@ func (c *Case) LogbookRow() view.SlipCase {
 
 	if c.File.Ended() {
 		ending := casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)
-		// A case that was withdrawn or has lapsed has no decision date, so say in the note when it ended.
+		// A case that was declined, withdrawn or has lapsed has no decision date, so say in the note when it ended.
 		if row.Decided == "" {
 			ending += ", " + day(c.endedAt())
 		}

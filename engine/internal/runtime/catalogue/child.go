@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/source"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // CanOpen reports whether a case of the parent procedure can open a child case under the given version of the child
@@ -39,4 +41,22 @@ func (m *Machines) CanOpen(parent, child Published) bool {
 	})
 	cache.fits.Store(key, fits)
 	return fits
+}
+
+// adviseNewerChildren rewords each diagnostic about the values passed to a child procedure, if shipped has a later
+// version of that child. After an upgrade, a built-in parent may need that version, and the user cannot edit its file.
+// The later version is not adopted unasked, because it could replace a province's own fee or time limits.
+func (p *publication) adviseNewerChildren(shipped source.Lookup) {
+	for i, diag := range p.diagnostics {
+		if diag.Code != "C34" || diag.Cause != "" || shipped == nil {
+			continue
+		}
+		child := diag.Args[0]
+		used, _ := p.lookup(child) // it was found, or there would be another diagnostic
+		builtIn, _ := shipped(child)
+		if old, later := source.ReadHeading(used).Version, source.ReadHeading(builtIn).Version; later > old {
+			p.diagnostics[i].Message = i18n.T("version %d of the child procedure “%s” does not fit the values that this procedure passes; first adopt %s@%d, which is built in",
+				old, child, child, later)
+		}
+	}
 }

@@ -125,6 +125,8 @@ func TestCounterDeclinesAnApplicationAndPrintsTheRefusal(t *testing.T) {
 			}
 			p.at("02/03 10:00")
 			says(t, p.counter(), "!To ring")
+			logbook := p.page(hoanKiem, "gam", "/register")
+			says(t, logbook, "Không tiếp nhận, 02/03/2026", "!02/03/2026 02/03/2026")
 			says(t, p.page(hoanKiem, "gam", "/cases/"+number), "!please ring", "!has not been notified")
 			p.mustPassAudit()
 		})
@@ -182,6 +184,15 @@ func TestDateOfAcceptanceIsNeverCalledTheDateOfTheResult(t *testing.T) {
 	says(t, paper(number, "notice"), "Hẹn trả kết quả", "02/04/2026", "!11/03/2026", "!Hẹn lại")
 	says(t, p.lookUpPage(number), "The result is due by", "2 Apr", "!11 Mar")
 	says(t, p.lastMessage().Subject+p.lastMessage().Text, "02/04", "!11/03", "!mới")
+}
+
+// Only the one-stop desk has a telephone number and an address.
+func TestComplainantIsToldHowToReachTheOffice(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.open("first-complaint")
+	says(t, p.lookUpPage(number), "(care of Public administration service centre)", "0900 000 100", "12 phố Chợ")
+	says(t, p.page(hoanKiem, "hoa", "/cases/"+number+"/receipt"), "0900 000 100")
+	says(t, p.lookUpPage(p.accepted("household-business")), "0900 000 100", "!care of")
 }
 
 func TestComplaintThatIsAcceptedLateMissesNoDateOfAResult(t *testing.T) {

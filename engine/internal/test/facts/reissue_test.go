@@ -5,8 +5,6 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/replay"
-	"github.com/motcua/motcua/engine/internal/service/storeaudit"
 	"github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -38,15 +36,6 @@ func (p *province) reissue(number string) {
 	p.t.Helper()
 	p.do(number, "gam", engine.Reissue, input{"reason": "The child is called An"})
 	p.do(number, p.show(number).Pending.Confirmers[0].ID, engine.Confirm, nil)
-}
-
-func (p *province) checkAudit() {
-	p.t.Helper()
-	verdict, err := storeaudit.Replay(p.t.Context(), p.store, nil, replay.Config{}, storeaudit.Options{})
-	p.must(err)
-	if !verdict.OK {
-		p.t.Fatalf("the audit finds %+v", verdict.FirstDiscrepancy)
-	}
 }
 
 func hasFinding(c view.CaseDetail, indicator string) bool {
@@ -87,7 +76,7 @@ func TestWrongResultIsReissuedWithoutDenyingItsHandOver(t *testing.T) {
 			if c := p.show(number); len(c.Findings) > 0 || !testcity.Deref(c.HandedOver).Equal(moment("04/03 09:20")) {
 				t.Errorf("the result was handed over at %v, and the findings are %+v", c.HandedOver, c.Findings)
 			}
-			p.checkAudit()
+			p.mustPassAudit()
 		})
 	}
 }
@@ -113,7 +102,7 @@ func TestReissueAfterTheHandOverHidesNoLatenessAndCountsOneCase(t *testing.T) {
 		if got := overview.Total(); got.Received != 2 || got.OnTime != 1 || got.Missed != 1 {
 			t.Errorf("the overview counts %+v", got.Counts)
 		}
-		p.checkAudit()
+		p.mustPassAudit()
 	}
 }
 
@@ -167,7 +156,7 @@ func TestLateSameDayCaseCanBeApologisedForOnceForEachResult(t *testing.T) {
 			t.Errorf("the findings of %s are %+v", c.Number, c.Findings)
 		}
 	}
-	p.checkAudit()
+	p.mustPassAudit()
 }
 
 // Two more working days make the copy due on Wednesday.

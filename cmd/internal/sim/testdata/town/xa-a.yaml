@@ -33,6 +33,7 @@ roles:
 procedures:
   permit: {version: 1}
   survey: {version: 1}
+  copy: {version: 1}
   consent: {version: 1}
   opinion: {version: 1}
   project: {version: 1}
