@@ -96,6 +96,8 @@ type Option struct {
 	Named []Choice `json:"-"`
 	// Stays reports that the transition never leaves the case's state.
 	Stays bool `json:"-"`
+	// IsUnanswered reports that none of the requested documents has come yet, and the request can still be taken back.
+	IsUnanswered bool `json:"-"`
 	// PendingWarning is set if the transition would stamp the decision or hand it over while the correction of a value
 	// or a document awaits confirmation. It describes that correction.
 	PendingWarning string `json:"-"`

@@ -297,6 +297,8 @@ func answerQuestions(form url.Values, option *view.Option, input map[string]any)
 	form.Set("sure.-pending", form.Get("etag"))
 	for _, f := range option.Form {
 		switch value := input[f.Name]; {
+		case f.IsDocument() && value == nil && option.Event == "supplied": // the page goes on only if something was brought
+			form.Set("paper."+f.Name, "on")
 		case f.IsDocument() && value == nil:
 			form.Set("returned."+f.Name, "unchanged")
 		case f.Format != "" && value != nil:

@@ -28,6 +28,10 @@ transition case=1 by=binh event=request lacks=form,plan
 route case=1 by=binh event=note brings=form files=yes
 wait for=20h
 supply case=1`, "arrived", journal.Noted},
+		{"taken back after a part", accepted + `transition case=1 by=chi event=request lacks=form,plan
+route case=1 by=binh event=note brings=plan files=yes
+wait for=20h
+transition case=1 by=chi event=take_back`, "sign", journal.TakenBack},
 		{"reissued", accepted + issued + reissued + issued, "done", journal.Reopened},
 		{"late, and reissued twice", accepted + "wait for=240h\n" + issued + reissued + issued + reissued, "sign", journal.Reopened},
 	} {

@@ -25,6 +25,7 @@ type LastTransition struct {
 	// taken back until it is answered; see [journal.Entry.RevokesRequest].
 	IsRequest  bool
 	isFollowed bool // an entry other than the passing of time has come after the request
+	hasPart    bool // some of the requested documents have been handed in
 	// Before is a snapshot of the case, taken just before the transition or just before the case ended. If there is
 	// nothing to undo, it is nil or an unopened case.
 	Before *Case
@@ -44,6 +45,13 @@ func (c *Case) recordLastTransition(e *journal.Entry) {
 		last.isFollowed = true
 		if e.Kind == journal.Corrected {
 			c.correctSnapshot(last.Before, e)
+		}
+		if e.SuppliesPart() { // what has arrived stays on file if the request is taken back
+			last.hasPart = true
+			last.Before.ExtraDocuments = c.ExtraDocuments
+			for _, doc := range e.Documents {
+				last.Before.Documents = Upsert(last.Before.Documents, doc.Name, doc, NameOfDocument)
+			}
 		}
 		return
 	}
@@ -97,6 +105,12 @@ func keepsRequestRevocable(e *journal.Entry) bool {
 		return true
 	}
 	return e.OutlastsTakeBack()
+}
+
+// HasUnansweredRequest reports whether c waits for documents of which none has come, under a request that can still be
+// taken back.
+func (c *Case) HasUnansweredRequest() bool {
+	return c.Fold.LastTransition.IsRequest && !c.Fold.LastTransition.hasPart
 }
 
 // MayTakeBack reports whether the case's last transition can still be taken back at the given time. A person must have

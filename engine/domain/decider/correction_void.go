@@ -90,7 +90,7 @@ func (d *decider) void(e *journal.Entry) error {
 	// Duplicates are left out of all statistics. To stop an office from hiding a late or a finished case that way, the
 	// original must have the same applicant.
 	if d.cmd.HasOtherApplicant && (d.c.Ended() || d.c.Fold.HasResult || d.cmd.IsAfterOriginal) {
-		reason := i18n.T("the two cases were opened for different applicants, and one of them is finished, so they cannot be duplicates; check the number of the other case, or void this one without naming another, after reopening it if it has ended")
+		reason := i18n.T("the two cases were opened for different applicants, and one of them is finished, so they cannot be duplicates; check the number of the other case; a case can be voided without naming another only if it is open, or has been reopened, and has issued no result")
 		return d.refuse(casefile.CodeFinal, reason)
 	}
 	isLate := d.c.HasMissedLimitUnder(d.rules())

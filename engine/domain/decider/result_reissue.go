@@ -34,10 +34,14 @@ func currentNeeds(
 }
 
 // checkHandedOver returns a refusal unless the case has ended with the hand-over of a result that its procedure can
-// reissue, and could still be reopened at now.
+// reissue, and could still be reopened at now. A request that was made in time can be confirmed later, so that a head
+// cannot leave a wrong result in force by waiting.
 func (d *env) checkHandedOver(now time.Time) error {
 	if !d.rules().ReissuesAfterHandOver() || d.c.ReissuingState(d.m) == nil {
 		return d.refuse(casefile.CodeFinal, textNothingToReissue)
+	}
+	if pending := d.c.Pending; pending != nil && pending.Event == journal.EventReissue {
+		now = pending.At
 	}
 	return d.checkStillReopenable(now)
 }

@@ -139,6 +139,15 @@ func (d *env) partOfSupplement(now time.Time) (part []procedure.Need) {
 	return part
 }
 
+// notesWholeSupplement reports whether the command is a note that hands in every document that is still awaited.
+func (d *env) notesWholeSupplement() bool {
+	isMissing := func(name string) bool { return !d.hasInput(name) }
+	return d.cmd.Event == journal.EventNote && d.rules().TakesPartOfSupplement() &&
+		len(d.c.Lacks) > 0 && !slices.ContainsFunc(d.c.Lacks, isMissing)
+}
+
+var textNoteEndsNoWait = i18n.T("a note can hand in only some of the requested documents; no other is missing, so record the supplement instead")
+
 var textWaitGoesOn = i18n.T("documents are still missing; enter the time at which the applicant came only when you record the last missing document")
 
 func textTakesNoTime(trans *procedure.Transition) i18n.Text {

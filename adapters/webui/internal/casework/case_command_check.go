@@ -59,6 +59,8 @@ func settleRest(req *ui.Request, option *view.Option, cmd *engine.Command) (need
 	titles := strings.Join(missing, "; ")
 	switch answer := req.R.PostFormValue(forms.RestInput); {
 	case missing == nil, option.Stays && answer != "": // such a transition takes a part by itself
+	case !hasBrought && option.IsUnanswered: // going on would count a needless wait as the applicant's
+		return "", ui.BadRequest(nil, "nothing was recorded yet, because these documents are neither ticked nor attached: %s; if none of them is needed, the officer who asked for them must take back the request", titles)
 	case answer == forms.RestIsNeedless:
 		return titles, nil
 	case answer != forms.RestComesLater || !hasBrought:

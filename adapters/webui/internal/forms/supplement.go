@@ -18,7 +18,8 @@ const (
 // completeSupplementForm sets form.Rest if the form receives documents that the applicant was asked for.
 func completeSupplementForm(req *ui.Request, form *TransitionForm, option *view.Option, given url.Values) {
 	awaited := len(form.Awaited())
-	if awaited == 0 {
+	// If the only requested document is not needed, the request must be taken back.
+	if awaited == 0 || (awaited == 1 && option.IsUnanswered && !option.Stays) {
 		return
 	}
 

@@ -267,15 +267,15 @@ func TestReceptionFormKeepsTypedNameAndPhoneWhenProcedureIsSwitched(t *testing.T
 	expectTyped("requester", "", "")
 }
 
-func TestRecordingSupplementWithDocumentsStillMissingRequiresConfirmation(t *testing.T) {
+func TestRecordingSupplementWithDocumentsStillMissingIsHeldBack(t *testing.T) {
 	c := newBusyCounter(t)
 	var warned response
 	for _, page := range []string{"/cases/" + c.lacking + "?do=supplied", "/reception?q=" + c.lacking} {
 		warned = c.press("em", c.get("em", page), c.lacking, "supplied", nil)
-		c.expect(warned, http.StatusUnprocessableEntity, "chưa được đánh dấu hay đính kèm: Giấy xác nhận đã cấp", `name="rest"`)
+		c.expect(warned, http.StatusUnprocessableEntity, "chưa được đánh dấu hay đính kèm: Giấy xác nhận đã cấp", "rút lại yêu cầu")
 		c.expectState(c.lacking, "supplement")
 	}
-	done := c.press("em", warned, c.lacking, "supplied", url.Values{"rest": {"needless"}})
+	done := c.press("em", warned, c.lacking, "supplied", url.Values{"paper.old_certificate": {"on"}})
 	c.expectState(c.lacking, "check")
 	c.expect(done, http.StatusOK, "Quầy một cửa", "Đã ghi “Đã bổ sung”")
 }

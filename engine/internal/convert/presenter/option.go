@@ -131,6 +131,7 @@ func (c *Case) classify(doc *view.Option, transition *procedure.Transition) {
 	}
 	doc.Signs = signedSlipOf(transition)
 	doc.Stays = !slices.ContainsFunc(transition.Branches, func(b procedure.Branch) bool { return b.To != "" })
+	doc.IsUnanswered = c.File.HasUnansweredRequest()
 	doc.IsApology = slices.Contains(transition.Issues, procedure.Apology)
 
 	// The national portal counts a case as late after a second request for documents, so let the form warn that there

@@ -71,6 +71,9 @@ func (c *Case) LogbookRow() view.SlipCase {
 	}
 
 	row.Notes = append(row.Notes, c.reissueNotes(day)...)
+	if first := dueDay(c.History.DueOfFirstResult()); first != "" && first != row.Due {
+		row.Notes = append(row.Notes, c.tr("The first result was due on %s", first))
+	}
 	if stage := c.stageOf(c.File); stage != "" && row.Due != "" {
 		row.Notes = append(row.Notes, c.tr("The due date is only the %s", i18n.Uncapitalise(stage)))
 	}

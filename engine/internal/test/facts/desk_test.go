@@ -1,16 +1,19 @@
 package facts
 
 import (
+	"encoding/json"
 	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/view"
 )
 
 const minutes, lease = "Minutes of the family members", "The shop's lease"
@@ -25,13 +28,17 @@ func (p *province) askedForTwo() string {
 	return number
 }
 
-func (p *province) mustPassAudit() {
+// mustPassAudit returns the report as JSON.
+func (p *province) mustPassAudit() string {
 	p.t.Helper()
 	report, err := audit.For(p.in(hoanKiem)).Audit(p.t.Context(), "", audit.ClientOptions{})
 	p.must(err)
 	if !report.OK {
 		p.t.Fatalf("the audit fails: %s", report.Verdict.EN)
 	}
+	text, err := json.Marshal(report)
+	p.must(err)
+	return string(text)
 }
 
 func TestSupplementGoesOnWithoutADocumentThatIsNoLongerNeeded(t *testing.T) {
@@ -59,7 +66,6 @@ func TestApplicantBringsTheRequestedDocumentsInTwoVisits(t *testing.T) {
 	p.at("04/03 10:00")
 	says(t, p.counter(), "Still to bring: "+lease)
 	says(t, p.lookUpPage(number), lease, "!"+minutes, "1 Apr")
-	says(t, p.page(hoanKiem, "ron", "/cases/"+number), "!Take back the request")
 	if p.lastMessage().ID != sent {
 		t.Errorf("the visit caused a message: %s", p.lastMessage().Text)
 	}
@@ -69,6 +75,39 @@ func TestApplicantBringsTheRequestedDocumentsInTwoVisits(t *testing.T) {
 	p.press("gam", number, "supplied", url.Values{"paper.item-1": {"on"}})
 	says(t, p.paper(number, "receipt"), "Biên bản họp", lease, "10/03/2026")
 	p.mustPassAudit()
+}
+
+// The case was due on 5 March.
+func TestRequestCanBeTakenBackAfterAPartOfTheDocuments(t *testing.T) {
+	for document, title := range map[string]string{"family_minutes": minutes, "item-1": lease} {
+		p := newProvince(t, nil)
+		number := p.askedForTwo()
+		p.do(number, "gam", engine.Note, input{document: engine.OnPaper})
+		p.at("10/03 09:00")
+		p.do(number, "phong", engine.TakeBack, input{"reason": "The rest is needless"})
+
+		c := p.show(number)
+		isOnFile := slices.ContainsFunc(c.Documents, func(d view.CaseDocument) bool { return d.Title == title })
+		if !c.Result.Overdue || !isOnFile {
+			t.Errorf("the result is %+v, and the documents are %+v", c.Result, c.Documents)
+		}
+		says(t, p.page(hoanKiem, "ron", "/cases/"+number+"?history"), "Received some of the requested documents")
+		p.mustPassAudit()
+	}
+}
+
+func TestWholeRequestIsNotDroppedAsNoLongerNeeded(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.askedForTwo()
+	form := url.Values{"do": {"supplied"}, "etag": {p.show(number).ETag}, "rest": {"needless"}}
+	refused := httptest.NewRecorder()
+	p.pages(hoanKiem, "gam").ServeHTTP(refused, p.post("/cases/"+number, form))
+	says(t, refused.Body.String(), "must take back the request")
+
+	p.do(number, "gam", engine.Note, input{"family_minutes": engine.OnPaper})
+	says(t, p.try(number, "gam", engine.Note, input{"item-1": engine.OnPaper}).Error(), "record the supplement instead")
+	p.press("gam", number, "supplied", url.Values{"rest": {"needless"}})
+	says(t, p.page(hoanKiem, "ron", "/cases/"+number), "No longer needed: "+lease)
 }
 
 func TestNoteHandsInOnlySomeRequestedDocumentsAtTheDesk(t *testing.T) {
@@ -95,7 +134,11 @@ func (p *province) receive(controls url.Values) *http.Request {
 		"value.business_name": {"Quán Tám"}, "number.capital": {"5000000"}, "value.phone": {mobile},
 	}
 	maps.Copy(form, controls)
-	r := httptest.NewRequestWithContext(p.t.Context(), http.MethodPost, "http://localhost/reception", strings.NewReader(form.Encode()))
+	return p.post("/reception", form)
+}
+
+func (p *province) post(path string, form url.Values) *http.Request {
+	r := httptest.NewRequestWithContext(p.t.Context(), http.MethodPost, "http://localhost"+path, strings.NewReader(form.Encode()))
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	r.Header.Set("Accept-Language", "en")
 	return r

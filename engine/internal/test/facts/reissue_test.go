@@ -72,7 +72,8 @@ func TestWrongResultIsReissuedWithoutDenyingItsHandOver(t *testing.T) {
 
 			p.register(number, isAtOnce, input{"collected_by": "Âu Thị Bảy"})
 			says(t, p.page(hoanKiem, "gam", "/register?on=2026-03-02"), "04/03/2026 04/03/2026", "Âu Thị Bảy",
-				"Đã trả kết quả bị sai ngày 02/03/2026 (Âu Văn Tám), thu hồi ngày 04/03/2026", "8.000")
+				"Đã trả kết quả bị sai ngày 02/03/2026 (Âu Văn Tám), thu hồi ngày 04/03/2026", "8.000",
+				"Kết quả lần đầu hẹn trả ngày 02/03/2026")
 			if c := p.show(number); len(c.Findings) > 0 || !testcity.Deref(c.HandedOver).Equal(moment("04/03 09:20")) {
 				t.Errorf("the result was handed over at %v, and the findings are %+v", c.HandedOver, c.Findings)
 			}
@@ -125,6 +126,24 @@ func TestOnlyAResultThatWasRecentlyHandedOverCanBeReissuedByACorrection(t *testi
 	wantRefusal(old, "reissue", engine.Reissue)
 	p.at("17/03 09:00") // ten working days ended yesterday
 	wantRefusal(old, engine.Reissue, "16/03/2026")
+}
+
+func TestAuditListsAWrongResultThatWasNotPutRight(t *testing.T) {
+	const unanswered, repeated, unreplaced = "no head has answered", "not for the first time", "without a new one"
+	p := newProvince(t, nil)
+	number := p.birth()
+	p.register(number, false, nil)
+	p.do(number, "gam", engine.Reissue, input{"reason": "Misspelt"})
+	p.at("23/03 09:00") // a week too late for a new request
+	says(t, p.mustPassAudit(), unanswered)
+
+	p.do(number, p.show(number).Pending.Confirmers[0].ID, engine.Confirm, nil)
+	p.register(number, false, nil)
+	says(t, p.mustPassAudit(), "!"+unanswered, "!"+repeated, "!"+unreplaced)
+
+	p.reissue(number)
+	p.do(number, "gam", "withdraw", nil)
+	says(t, p.mustPassAudit(), repeated, unreplaced)
 }
 
 func TestLateSameDayCaseCanBeApologisedForOnceForEachResult(t *testing.T) {

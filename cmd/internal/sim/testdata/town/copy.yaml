@@ -9,7 +9,7 @@ documents: {form: Đơn | Form, plan: Bản vẽ | Plan}
 data:
   owner: {type: string, personal: true, title: Chủ hộ | Owner}
 timers:
-  legal: {title: Thời hạn | Time limit, basis: [Luật Hộ tịch 2014], within: $DAYS working days, starts: [sign], stops: [collect]}
+  legal: {title: Thời hạn | Time limit, basis: [Luật Hộ tịch 2014], within: $DAYS working days, starts: [sign], stops: [lacking, collect]}
 open: {title: Nộp | File, by: [desk, applicant], needs: [owner, form, "plan?"], to: arrived}
 states:
   arrived:
@@ -37,6 +37,7 @@ states:
     within: 1 working day
     transitions:
       sign: {title: Ký | Sign, to: collect}
+      request: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: lacking}
   collect:
     national_status: 4
     owner: desk
