@@ -61,7 +61,7 @@ type Passes []Pass
 // PassesOf reads the passes in h, including those that ended earlier cases of the application. It calls breakdown for
 // the case's spans only if it finds a pass, which most cases do not have.
 func PassesOf(h *history.History, breakdown func() *Breakdown) Passes {
-	r := passReader{History: h, breakdown: breakdown}
+	r := passReader{History: h, breakdown: breakdown, firstIn: map[string]*history.Entry{}}
 	for i := 1; i < len(h.Entries); i++ {
 		r.read(&h.Entries[i])
 	}
