@@ -102,13 +102,20 @@ func (ds *Districts) Metadata(ctx context.Context, district store.District) (*co
 
 	meta := decodeMetadata(value, district)
 	if meta == nil {
-		state, err := ds.configLogs.Peek(ctx, district.Name)
-		if err != nil {
-			return nil, err
-		}
-		meta = state.Metadata()
+		return ds.RebuildMetadata(ctx, district.Name)
 	}
+	ds.configLogs.putMetadata(generation, meta)
+	return meta, nil
+}
 
+// RebuildMetadata is like [Districts.Metadata], but always computes the result from the configuration log.
+func (ds *Districts) RebuildMetadata(ctx context.Context, district string) (*configlog.Metadata, error) {
+	generation := ds.configLogs.currentCacheGeneration()
+	state, err := ds.configLogs.Peek(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	meta := state.Metadata()
 	ds.configLogs.putMetadata(generation, meta)
 	return meta, nil
 }
@@ -225,9 +232,9 @@ func (rs *ConfigLogs) putMetadata(generation int, meta *configlog.Metadata) {
 	if generation != rs.cacheGeneration {
 		return // the database may have been rolled back since meta was read
 	}
-	// After an upgrade, the cache may hold the less complete metadata that the earlier release stored.
+	// Metadata without logins is incomplete, as is all that an earlier release stored.
 	cached := rs.metadata[meta.District]
-	if cached == nil || cached.Position < meta.Position || (cached.Position == meta.Position && cached.ListedSince.IsZero()) {
+	if cached == nil || cached.Position < meta.Position || (cached.Position == meta.Position && cached.Logins == nil) {
 		rs.metadata[meta.District] = meta
 	}
 }

@@ -54,6 +54,14 @@ func (svc *Service) listMetadata(
 		if existed := meta.Began.Before(then); !existed {
 			continue
 		}
+		// An earlier release's metadata does not say what has changed, and an upgrade leaves it in a district that has
+		// no cases. The rebuilt metadata is cached.
+		if meta.ListedSince.IsZero() && !meta.ChangedAt.Before(then) {
+			meta, err = svc.Present.Node.Districts.RebuildMetadata(ctx, meta.District)
+			if err != nil {
+				return nil, errmap.Wrap(err)
+			}
+		}
 		if hasChanged := !changedAt(meta).Before(then); hasChanged {
 			state, err := svc.Node.ConfigLogs.Peek(ctx, meta.District)
 			if err != nil {

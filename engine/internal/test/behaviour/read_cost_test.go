@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -146,14 +148,27 @@ func TestEarlierViewOfCaseOffersTheDestinationsOfThatTime(t *testing.T) {
 		offered = append(offered, step.want)
 	}
 
-	destinations(gus) // fills the cache of metadata
-	for i, want := range offered {
-		counter.Inject(storetest.Fault{})
-		if got := destinations(gus.AtEntry("A", int64(i+1))); got != want {
-			t.Errorf("after entry %d the case offers %q, want %q", i+1, got, want)
-		}
-		if slices.Contains(counter.Asked(), "oak") {
-			t.Errorf("the view of entry %d reads oak, where only the staff has changed since", i+1)
+	check := func(metadata string, clerk *engine.Client) {
+		destinations(clerk.AtEntry("A", 1)) // fills the cache of metadata
+		for i, want := range offered {
+			counter.Inject(storetest.Fault{})
+			if got := destinations(clerk.AtEntry("A", int64(i+1))); got != want {
+				t.Errorf("%s metadata: after entry %d the case offers %q, want %q", metadata, i+1, got, want)
+			}
+			if slices.Contains(counter.Asked(), "oak") {
+				t.Errorf("%s metadata: the view of entry %d reads oak, where only the staff has changed", metadata, i+1)
+			}
 		}
 	}
+	check("current", gus)
+
+	// Remove what release 0.11.0 did not store.
+	for _, district := range []string{"cedar", "elm", "oak"} {
+		value, err := counter.Item(t.Context(), kv.Metadata.Kind(), district, "")
+		Must(t, err)
+		value = regexp.MustCompile(`,"(listed_since|login_marks|s)":[^,}]+`).ReplaceAll(value, nil)
+		Must(t, counter.PutItems(t.Context(), district, []store.Item{{Kind: kv.Metadata.Kind(), Value: value}}))
+	}
+	upgraded := OpenCity(t, engine.Config{Store: counter, Language: "en"})
+	check("old", upgraded.AsOfficer("ash", "gus"))
 }
