@@ -70,7 +70,7 @@ func (f *Attachments) Import(ctx context.Context, name string, write func(io.Wri
 	})
 }
 
-// Sync implements [store.AttachmentImporter]. It syncs each subfolder once.
+// Sync implements [store.AttachmentImporter]. It syncs the folder and each subfolder once.
 func (f *Attachments) Sync(ctx context.Context) error {
 	return f.withRoot(func(root *os.Root) error {
 		entries, err := fs.ReadDir(root.FS(), ".")
@@ -80,7 +80,8 @@ func (f *Attachments) Sync(ctx context.Context) error {
 				err = errors.Join(err, syncDir(root, name))
 			}
 		}
-		return translate(err)
+		// A process may have been killed just after it created a subfolder.
+		return translate(errors.Join(err, syncDir(root, ".")))
 	})
 }
 
