@@ -106,9 +106,11 @@ func (c *Case) HasVersionOfStatedReceipt(org *organisation.Timeline) bool {
 // An ended case keeps a snapshot of its earlier state, which is restored if the case is reopened. applyReceipt corrects
 // that snapshot too.
 func (c *Case) applyReceipt(e *journal.Entry) {
-	c.Fold.Supplies = slices.Clone(c.Fold.Supplies) // copies of the case share the list
 	if supplied := c.supplyCorrectedBy(e); supplied != nil {
-		supplied.Came = e.Gap.From
+		corrected := *supplied
+		corrected.Came = e.Gap.From
+		c.Fold.Supplies = slices.Clone(c.Fold.Supplies) // copies of the case share the list
+		c.Fold.Supplies[slices.Index(c.Fold.Supplies, supplied)] = &corrected
 	} else {
 		c.Arrived = e.Gap.From
 		c.Fold.IsBacklog = e.Gap.Assignee.IsZero()

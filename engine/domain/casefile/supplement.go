@@ -121,7 +121,7 @@ func (c *Case) recordSupply(e *journal.Entry) {
 	}
 
 	came := cmp.Or(e.StatedSupply(), e.EffectiveAt())
-	supplied := Supply{Seq: e.Seq, Awaited: c.WaitingSince(), Came: came, Entered: e.At, Assignee: c.Assignee}
+	supplied := &Supply{Seq: e.Seq, Awaited: c.WaitingSince(), Came: came, Entered: e.At, Assignee: c.Assignee}
 	for _, change := range e.TimerChanges {
 		runsOn := change.Kind == sla.Start || change.Kind == sla.Resume
 		if !runsOn || change.Timer == sla.StepTimer || !cmp.Or(change.KeptStart, e.EffectiveAt()).Equal(came) {
@@ -138,8 +138,8 @@ func (c *Case) recordSupply(e *journal.Entry) {
 // supplyCorrectedBy finds the [Supply] to which entry e refers, if e corrects the time at which the applicant supplied
 // documents. It returns nil if e is any other entry, or if the case has no such Supply.
 func (c *Case) supplyCorrectedBy(e *journal.Entry) *Supply {
-	for i := range c.Fold.Supplies {
-		if supplied := &c.Fold.Supplies[i]; e.Correction != nil && supplied.Seq == e.Correction.Supply {
+	for _, supplied := range c.Fold.Supplies {
+		if e.Correction != nil && supplied.Seq == e.Correction.Supply {
 			return supplied
 		}
 	}

@@ -29,15 +29,9 @@ func (c *Case) VisitsFor(step string, rules journal.Edition) []sla.StateVisit {
 	}
 
 	var visits []sla.StateVisit
-	from := 0
-	if rules.ForgetsOldVisits() {
-		from = max(all.Len()-recentVisits, 0)
-	}
-	if place := c.Fold.visitsTo(step); place != nil {
-		from = min(from, place.Turns)
-		if place.First < from {
-			visits = append(visits, *all.At(place.First))
-		}
+	from := c.Fold.recentFrom(step, rules)
+	if place := c.Fold.visitsTo(step); place != nil && place.First < from {
+		visits = append(visits, *all.At(place.First))
 	}
 
 	visits = slices.Grow(visits, all.Len()-from)
@@ -45,6 +39,19 @@ func (c *Case) VisitsFor(step string, rules journal.Edition) []sla.StateVisit {
 		visits = append(visits, *all.At(i))
 	}
 	return visits
+}
+
+// recentFrom returns the index from which [Case.VisitsFor] includes every visit.
+func (f *FoldState) recentFrom(step string, rules journal.Edition) int {
+	if !rules.ForgetsOldVisits() {
+		return 0
+	}
+
+	from := max(f.Visits.Len()-recentVisits, 0)
+	if place := f.visitsTo(step); place != nil {
+		return min(from, place.Turns)
+	}
+	return from
 }
 
 // visitsTo returns nil if there is no visit to step.

@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"reflect"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"testing"
 
@@ -53,8 +54,15 @@ type allocations struct{ bytes, objects float64 }
 
 // costs returns what each of the readers allocates.
 func (w *ward) costs() map[string]allocations {
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+
 	costs := map[string]allocations{}
 	for _, name := range slices.Sorted(maps.Keys(readers)) {
+		// Two collections empty every sync.Pool. A reader that happened to find a history in one would seem far cheaper.
+		runtime.GC()
+		runtime.GC()
+
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		readers[name](w)
@@ -120,6 +128,10 @@ var readers = map[string]func(w *ward){
 	},
 	"page":    func(w *ward) { w.page("/cases/" + w.number + "?history") },
 	"control": func(w *ward) { w.page("/cases/" + w.number + "/control_sheet") },
+	"receipt": func(w *ward) { w.page("/cases/" + w.number + "/receipt") },
+	"counter": func(w *ward) { w.page("/reception") },
+	"logbook": func(w *ward) { w.page("/register?on=2026-03&to=2026-04") },
+	"fees":    func(w *ward) { w.page("/fees.xlsx?on=2026-03&to=2026-04") },
 	"list": func(w *ward) {
 		testcity.Must(w.T, testcity.ErrOf(w.Cases(w.T.Context(), view.Query{Procedure: "permit", Details: true})))
 	},
