@@ -22,6 +22,9 @@ func (d *env) checkNotable(now time.Time) error {
 	if err := d.checkOpen(now); err != nil {
 		return err
 	}
+	if len(d.partOfSupplement(now)) > 0 { // such a note records the applicant's documents, so it is no mere remark
+		return nil
+	}
 	return d.checkLength()
 }
 

@@ -37,6 +37,16 @@ func TestLongJournalStillReachesItsEnd(t *testing.T) {
 	w.isIn(t, "allowed", 1)
 }
 
+func TestLongJournalStillTakesAPartOfASupplement(t *testing.T) {
+	w := kioskAfter(t, kiosk, "han ask reason=x lacks=plan,lease")
+	w.c.Seq = 20_000
+
+	w.refused(t, kioskMorning, "duc note reason=more", casefile.CodeAtMost)
+	if e := w.do(t, kioskMorning, "duc note plan"); !e.SuppliesPart() {
+		t.Errorf("the entry is %+v; want one that hands in the plan", e)
+	}
+}
+
 func TestCaseWithManyRequestsSendsOnlyThoseThatItNeeds(t *testing.T) {
 	const now = "2026-03-02 10:00"
 	w, _ := askingSafety(t)
