@@ -49,6 +49,9 @@ About your case %s (%s):
 		a.writeMissing(body, site)
 	case !a.owed.cancels.IsZero():
 		body.Line("%s", body.Tr("Your appointment (%s) no longer holds. We will tell you the new date.", a.DueInWords(a.owed.cancels)))
+	// The record cannot tell whether the applicant of a backdated case holds the first receipt, the corrected one or none.
+	case a.owed.topic == view.TopicNewDate && a.progress.PromisedBefore != nil && a.History.MissedReceipt():
+		body.Line("%s", body.Tr("This replaces any date that you were given earlier."))
 	// PromisedBefore is the date on the latest receipt. It is nil if that date still applies, or if no receipt had a
 	// date.
 	case a.owed.topic == view.TopicNewDate && a.progress.PromisedBefore != nil:

@@ -98,8 +98,8 @@ type Option struct {
 	Stays bool `json:"-"`
 	// IsUnanswered reports that none of the requested documents has come yet, and the request can still be taken back.
 	IsUnanswered bool `json:"-"`
-	// PendingWarning is set if the transition would stamp the decision or hand it over while the correction of a value
-	// or a document awaits confirmation. It describes that correction.
+	// PendingWarning is set if the transition would sign, stamp or hand over the decision while the correction of a
+	// value or a document awaits confirmation. It describes that correction.
 	PendingWarning string `json:"-"`
 }
 

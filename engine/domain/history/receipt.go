@@ -151,6 +151,20 @@ func (h *History) CorrectionsOf(e *Entry) []*Entry {
 	})
 }
 
+// CorrectedAt returns when the content of a paper that e issued was last corrected, or zero. Besides
+// [History.CorrectionsOf], an earlier time of receipt counts for a receipt, unless it had been stated before the issue.
+func (h *History) CorrectedAt(e *Entry) (at time.Time) {
+	if corrections := h.CorrectionsOf(e); len(corrections) > 0 {
+		at = corrections[len(corrections)-1].At
+	}
+	for _, stated := range h.StatedReceipts() {
+		if cmp.Or(stated.Correction.Request, stated.Seq) > e.Seq && e.Issues(procedure.Receipt) && h.isBackdated(e) {
+			at = calendar.Later(at, stated.At)
+		}
+	}
+	return at
+}
+
 // changesResultDue reports whether e changes a timer in a way that can affect the date on a receipt. It ignores the
 // step's timer, which is internal, and a promised date, which is printed in its apology.
 func (e *Entry) changesResultDue() bool {

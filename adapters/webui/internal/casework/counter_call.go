@@ -37,7 +37,7 @@ func newCallList(req *ui.Request, from string) (workList, error) {
 		row = caselist.Row{Anchor: "call-" + row.Anchor, URL: row.URL, Number: row.Number, Applicant: row.Applicant, Title: row.Title}
 		addPhone(&row, c)
 		row.Duty = news[c.ID]
-		row.Remark = describeLacks(req, c)
+		row.Remark = describeLacks(req, c.Lacks)
 		row.Transition = calledButton(req, &c.Case, from)
 		list.Rows = append(list.Rows, row)
 	}

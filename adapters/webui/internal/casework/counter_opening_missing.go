@@ -23,6 +23,7 @@ import (
 // Names of the controls in the application form that request missing documents, or decline the application.
 const (
 	askForMissingButton = "ask_for_missing"
+	askForOtherButton   = "ask_for_other"
 	missingReasonField  = "missing_reason"
 	declineButton       = "decline"
 	declineReasonField  = "decline_reason"
@@ -68,6 +69,17 @@ func answerAtOpening(req *ui.Request, opening *engine.Opening) (view.SlipKind, e
 func mayDecline(m *procedure.Machine) bool {
 	declines := func(b procedure.Branch) bool { return decider.Declining(m, m.State(b.To)) != nil }
 	return decider.MayOpenIncomplete(m) && slices.ContainsFunc(m.Open.Branches, declines)
+}
+
+// requestEvent returns the transition with which the desk asks for documents in a new case of m, or "".
+func requestEvent(m *procedure.Machine) string {
+	for _, branch := range m.Open.Branches {
+		state := m.State(branch.To)
+		if request := decider.SupplementRequest(m, state); request != nil && slices.Contains(m.Open.By, state.Owner) {
+			return request.Event
+		}
+	}
+	return ""
 }
 
 // askForMissing amends the command that opens a case, so that it also asks the applicant to bring the named missing

@@ -2,6 +2,7 @@ package forms
 
 import (
 	"net/url"
+	"strings"
 
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/view"
@@ -32,7 +33,30 @@ func completeSupplementForm(req *ui.Request, form *TransitionForm, option *view.
 		form.Rest.Choices = append(form.Rest.Choices, view.Choice{Value: RestComesLater, Title: later})
 	}
 	if !option.Stays {
-		needless := req.Tr("It is no longer needed. Go on without it")
-		form.Rest.Choices = append(form.Rest.Choices, view.Choice{Value: RestIsNeedless, Title: needless})
+		form.Rest.Choices = append(form.Rest.Choices, needlessChoice(req, option)...)
 	}
+	if len(form.Rest.Choices) == 0 {
+		form.Rest = nil
+	}
+}
+
+// needlessChoice returns the answer that goes on without a requested document, unless option requires them all.
+func needlessChoice(req *ui.Request, option *view.Option) []view.Choice {
+	var required []string
+	mayLeaveOut := false
+	for _, field := range option.Form {
+		if field.IsAwaited && field.Required {
+			required = append(required, field.Title)
+		}
+		mayLeaveOut = mayLeaveOut || (field.IsAwaited && !field.Required)
+	}
+	if !mayLeaveOut {
+		return nil
+	}
+
+	title := req.Tr("It is no longer needed. Go on without it")
+	if required != nil {
+		title += " (" + req.Tr("the case cannot go on without: %s", strings.Join(required, "; ")) + ")"
+	}
+	return []view.Choice{{Value: RestIsNeedless, Title: title}}
 }

@@ -15,25 +15,46 @@ func (c *Case) current() *casefile.Case { return c.withCurrentValues(c.File) }
 // withCurrentValues returns file with its computed values as of c.Now. They include the answers about personal data that
 // a correction has kept out of the journal, if c.Private has that data.
 func (c *Case) withCurrentValues(file *casefile.Case) *casefile.Case {
-	zone := c.Calendar().Zone()
-	file = file.WithCurrentValues(c.Machine, zone, c.Now)
-	textOf := func(v *journal.FieldValue) string { return string(c.PrivateValue(v.Name, v.Commitment)) }
+	file = file.WithCurrentValues(c.Machine, c.Calendar().Zone(), c.Now)
 	for _, formula := range c.Machine.Formulas {
 		if !formula.IsPersonal() || journal.FindFieldValue(file.Data, formula.Field.Name) != nil {
 			continue
 		}
-		facts := &casefile.Facts{Case: file, Instant: file.At, Zone: zone}
-		inputs, isReadable := facts.WithPersonal(c.Machine, formula, textOf)
-		if !isReadable {
-			continue
-		}
-		if value, err := formula.Eval(inputs); err == nil {
+		if answer, ok := c.answer(formula, casefile.Facts{Case: file, Instant: file.At}); ok {
 			file = new(*file)
-			answer := journal.FieldValue{Name: formula.Field.Name, Value: value, Source: journal.Computed}
 			file.Data = append(slices.Clip(file.Data), answer)
 		}
 	}
 	return file
+}
+
+// answer evaluates a formula about personal data. It reports false if c.Private lacks that data, or if there is no answer.
+func (c *Case) answer(formula *procedure.Formula, facts casefile.Facts) (journal.FieldValue, bool) {
+	facts.Zone = c.Calendar().Zone()
+	textOf := func(v *journal.FieldValue) string { return string(c.PrivateValue(v.Name, v.Commitment)) }
+	inputs, isReadable := facts.WithPersonal(c.Machine, formula, textOf)
+	if !isReadable {
+		return journal.FieldValue{}, false
+	}
+	value, err := formula.Eval(inputs)
+	return journal.FieldValue{Name: formula.Field.Name, Value: value, Source: journal.Computed}, err == nil
+}
+
+// withheldAnswer returns the text for value, if the correction e has taken that answer out of before, instead of
+// recording a new one. That is the new answer for those who may read the personal data. Otherwise it returns "".
+func (c *Case) withheldAnswer(before *casefile.Case, e *journal.Entry, value *journal.FieldValue) string {
+	formula := c.Machine.Formula(value.Name)
+	if !value.IsRemoval() || !value.IsComputed() || formula == nil || !formula.IsPersonal() {
+		return ""
+	}
+	if slices.ContainsFunc(e.Data, func(v journal.FieldValue) bool { return v.IsRemoval() && formula.Reads(v.Name) }) {
+		return "" // the formula has lost an input, so there is no answer
+	}
+
+	if answer, ok := c.answer(formula, casefile.Facts{Case: before, Draft: e, Instant: e.At}); ok {
+		return c.value(&answer)
+	}
+	return c.tr("value::worked out again")
 }
 
 // computedValues prepares those of values for display that a formula gave.

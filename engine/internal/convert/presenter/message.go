@@ -113,7 +113,7 @@ func (c *Case) endingMessage() string {
 	case c.WantsResultOnline() && c.HasResult():
 		return message + " " + c.tr("The office has attached no file of the result.") + " " +
 			c.tr("If you do not have the result yet, please contact the desk.")
-	case endsWithResult:
+	case endsWithResult && c.History.HandedOver().IsZero():
 		return message + " " + c.tr("If you do not have the result yet, please contact the desk.")
 	default:
 		return message

@@ -108,7 +108,7 @@ func (c *Case) option(o *decider.Option, needs []procedure.Need) view.Option {
 	}
 	if o.Transition != nil { // nil for a built-in command
 		c.classify(&doc, o.Transition)
-		doc.PendingWarning = c.pendingWarning(o.Transition)
+		doc.PendingWarning = c.pendingWarning(o.Transition, doc.Onward)
 		c.classifyForOpinions(&doc, o.Transition)
 	}
 	// In a ruling, a unit head decides who, if anyone, is to blame for a delay. The form's choices come from c.History,

@@ -39,8 +39,8 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	slip.Limit = c.limitOf(due)
 	c.addIssuer(&slip, entry)
 	// A reprinted slip shows the current values, so mark it with the date of the last correction since it was issued.
-	if corrections := hist.CorrectionsOf(entry); len(corrections) > 0 {
-		slip.Corrected = c.dayOf(corrections[len(corrections)-1].At)
+	if corrected := hist.CorrectedAt(entry); !corrected.IsZero() {
+		slip.Corrected = c.dayOf(corrected)
 	}
 
 	switch kind {
@@ -67,6 +67,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 		slip.Advice = textIf(!c.Machine.IsRequest(), c.remedy())
 	case view.SlipApology:
 		slip.Before = c.slipTime(hist.Calendar, entry.Before.Due().Told)
+		slip.IsBackdated = hist.MissedReceipt()
 		due.Told = hist.PromiseOf(entry)
 	}
 
@@ -75,7 +76,11 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	slip.Applicant = c.Applicant()
 	slip.Reason = c.reasonForApplicant(entry)
 	slip.Address, slip.Phone, slip.ResultBy = c.contact()
-	slip.Values = c.entered()
+	// A clerk must fill in the required values even to turn an applicant away, and the office has received none of them.
+	isDeclined := kind == view.SlipRefusal && !slip.HeadSigns && len(hist.Receipts()) == 0
+	if !isDeclined {
+		slip.Values = c.entered()
+	}
 	slip.Desk = c.desk()
 	if c.Root != nil { // the applicant knows only the root case's number
 		c.addressToRoot(&slip, entry.At)

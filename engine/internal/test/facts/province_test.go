@@ -273,7 +273,8 @@ func (p *province) text(pages http.Handler, r *http.Request) string {
 	w := httptest.NewRecorder()
 	pages.ServeHTTP(w, r)
 	if w.Code == http.StatusSeeOther {
-		next := httptest.NewRequestWithContext(p.t.Context(), http.MethodGet, w.Header().Get("Location"), nil)
+		address, _, _ := strings.Cut(w.Header().Get("Location"), "#")
+		next := httptest.NewRequestWithContext(p.t.Context(), http.MethodGet, address, nil)
 		for _, cookie := range w.Result().Cookies() {
 			next.AddCookie(cookie)
 		}
