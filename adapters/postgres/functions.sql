@@ -437,6 +437,15 @@ language plpgsql volatile security definer
 set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
 declare
     moved integer := 1;
+    -- The changes to the tally, by group.
+    c_procedure text[];
+    c_month text[];
+    c_unit text[];
+    c_outcome text[];
+    c_found text[];
+    c_cases integer[];
+    c_settled integer[];
+    c_late integer[];
     -- The figures that have changed, with how often each enters the totals or, if negative, leaves them.
     f_sign integer[];
     f_month text[];
@@ -478,23 +487,31 @@ begin
         signed as (
             select 1 as sign, k.procedure, k.month, k.unit, k.outcome, k.found, k.settled_at, k.late, k.counts_in, k.figures from kept k
             union all
-            select -1, o.procedure, o.month, o.unit, o.outcome, o.found, o.settled_at, o.late, o.counts_in, o.figures from old o),
-        counted as (
-            insert into tally as t (district_id, grouping_id, procedure, month, unit, outcome, found, cases, settled, late)
-            select a_district, g.id, case when g.procedure then c.procedure else '' end, case when g.month then c.month else '' end,
-                case when g.unit then c.unit else '' end, c.outcome, case when g.found then c.found else '' end, sum(c.cases), sum(c.settled), sum(c.late)
+            select -1, o.procedure, o.month, o.unit, o.outcome, o.found, o.settled_at, o.late, o.counts_in, o.figures from old o)
+        select c.procedure, c.month, c.unit, c.outcome, c.found, c.cases, c.settled, c.late, f.sign, f.counts_in, f.procedure, f.figures
+        into c_procedure, c_month, c_unit, c_outcome, c_found, c_cases, c_settled, c_late, f_sign, f_month, f_procedure, f_figures
+        from (select array_agg(g.procedure) as procedure, array_agg(g.month) as month, array_agg(g.unit) as unit,
+                array_agg(g.outcome) as outcome, array_agg(g.found) as found,
+                array_agg(g.cases) as cases, array_agg(g.settled) as settled, array_agg(g.late) as late
             from (select n.procedure, n.month, n.unit, n.outcome, n.found, sum(n.sign)::integer as cases,
                     sum(n.sign * (n.settled_at is not null)::integer)::integer as settled, sum(n.sign * n.late::integer)::integer as late
-                from signed n group by 1, 2, 3, 4, 5) c
-            cross join (values (0, false, false, false, true), (1, true, false, false, false), (2, true, true, true, true))
-                g (id, procedure, month, unit, found)
-            group by 1, 2, 3, 4, 5, 6, 7 having (sum(c.cases), sum(c.settled), sum(c.late)) <> (0, 0, 0)
-            on conflict on constraint tally_pkey do update set
-                cases = t.cases + excluded.cases, settled = t.settled + excluded.settled, late = t.late + excluded.late)
-        select array_agg(f.sign), array_agg(f.counts_in), array_agg(f.procedure), array_agg(f.figures)
-        into f_sign, f_month, f_procedure, f_figures
-        from (select sum(n.sign)::integer as sign, n.counts_in, n.procedure, n.figures from signed n where n.figures <> ''
-            group by 2, 3, 4 having sum(n.sign) <> 0) f;
+                from signed n group by 1, 2, 3, 4, 5) g) c,
+            (select array_agg(g.sign) as sign, array_agg(g.counts_in) as counts_in, array_agg(g.procedure) as procedure,
+                array_agg(g.figures) as figures
+            from (select sum(n.sign)::integer as sign, n.counts_in, n.procedure, n.figures from signed n where n.figures <> ''
+                group by 2, 3, 4 having sum(n.sign) <> 0) g) f;
+
+        -- As a part of the statement above, this would make Citus send its input to every worker.
+        insert into tally as t (district_id, grouping_id, procedure, month, unit, outcome, found, cases, settled, late)
+        select a_district, g.id, case when g.procedure then c.procedure else '' end, case when g.month then c.month else '' end,
+            case when g.unit then c.unit else '' end, c.outcome, case when g.found then c.found else '' end, sum(c.cases), sum(c.settled), sum(c.late)
+        from (select unnest(c_procedure) as procedure, unnest(c_month) as month, unnest(c_unit) as unit, unnest(c_outcome) as outcome,
+            unnest(c_found) as found, unnest(c_cases) as cases, unnest(c_settled) as settled, unnest(c_late) as late) c
+        cross join (values (0, false, false, false, true), (1, true, false, false, false), (2, true, true, true, true))
+            g (id, procedure, month, unit, found)
+        group by 1, 2, 3, 4, 5, 6, 7 having (sum(c.cases), sum(c.settled), sum(c.late)) <> (0, 0, 0)
+        on conflict on constraint tally_pkey do update set
+            cases = t.cases + excluded.cases, settled = t.settled + excluded.settled, late = t.late + excluded.late;
 
         if f_sign is not null then
             with added as (
