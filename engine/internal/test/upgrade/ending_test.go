@@ -14,7 +14,13 @@ import (
 
 // districtsWithCases lists the districts that have cases. The hamlet is not listed, because it was merged into the
 // town.
-var districtsWithCases = []string{"ward", "town", "survey", "westfield", "westbank"}
+func (f fixture) districtsWithCases() []string {
+	districts := []string{"ward", "town", "survey", "westfield", "westbank"}
+	if f.predates(harbourRelease) {
+		return districts
+	}
+	return append(districts, "harbour")
+}
 
 // endOpenCases takes every open case onward until it ends. A day passes whenever all of them wait.
 func (in *installation) endOpenCases(t *testing.T) {
@@ -22,7 +28,7 @@ func (in *installation) endOpenCases(t *testing.T) {
 	for range 40 {
 		open = nil
 		hasMoved := false
-		for _, district := range districtsWithCases {
+		for _, district := range in.districtsWithCases() {
 			all, err := in.eng.Operator().InDistrict(district).Cases(t.Context(), view.Query{})
 			must(t, err)
 			for _, c := range all.Cases {

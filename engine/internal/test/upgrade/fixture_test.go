@@ -16,6 +16,8 @@ import (
 	"regexp"
 	"testing"
 
+	"golang.org/x/mod/semver"
+
 	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
@@ -112,6 +114,8 @@ type expected struct {
 	// PortalToken is that of the service portal. ApplicantSession is a secret of its applicant citizen, and ReceiptCode
 	// opens their case town/paid.
 	PortalToken, ApplicantSession, ReceiptCode string
+	// Lease is the ID of the lease on the task of the case task-leased.
+	Lease string
 	// Delivered is what the release had delivered when the fixture was saved.
 	Delivered deliveries
 	// Cases has the number of each case, and States its state in the form of [installation.state].
@@ -129,6 +133,9 @@ type transition struct {
 // fixture is a private copy of what one release wrote to one store.
 type fixture struct {
 	backend
+	// release is the version that wrote the fixture, or "" for today's code.
+	release string
+
 	dir, address, attachments string
 	checkpoints               folder.Checkpoints
 	want                      expected
@@ -166,7 +173,9 @@ func forEachFixture(t *testing.T, test func(*testing.T, fixture)) {
 		})
 		for _, release := range releases(t) {
 			t.Run(release+"/"+b.name, func(t *testing.T) {
-				test(t, loadFixture(t, unpacked(t, release, b.name), b))
+				f := loadFixture(t, unpacked(t, release, b.name), b)
+				f.release = release
+				test(t, f)
 			})
 		}
 	}
@@ -190,6 +199,11 @@ func (b backend) migrate(t *testing.T, address string) store.Store {
 	must(t, err)
 	t.Cleanup(func() { must(t, s.Close()) })
 	return s
+}
+
+// predates reports whether a release before version wrote the fixture.
+func (f fixture) predates(version string) bool {
+	return f.release != "" && semver.Compare("v"+f.release, "v"+version) < 0
 }
 
 func (f fixture) files() *folder.Attachments { return folder.NewAttachments(f.attachments) }

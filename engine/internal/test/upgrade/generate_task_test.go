@@ -21,7 +21,7 @@ states:
     owner: one_stop
     duty: Tra cứu | Search the registry
     task: registry
-    attempts: 1
+    attempts: 2
     within: 2 days
     transitions:
       found: {title: Có | Found, by: program, to: done}
@@ -31,7 +31,7 @@ states:
   done: {title: Xong | Done, outcome: done}
 `
 
-// leaseTasks leaves one case whose task has given up, and one whose task a worker has leased.
+// leaseTasks leaves one case whose task has given up, and one whose second attempt a worker has leased.
 func (g generator) leaseTasks() {
 	get(admin.For(g.eng.Operator()).Publish(g.ctx, source.File{Name: "title-search.yaml", Text: []byte(titleSearch)}))
 	yen := admin.For(g.as("yen"))
@@ -40,10 +40,17 @@ func (g generator) leaseTasks() {
 	g.wait(time.Minute)
 
 	worker := g.eng.Operator().InDistrict("ward")
+	fail := func() {
+		lease := get(worker.LeaseTasks(g.ctx, "registry", 1, time.Hour)).Leases[0]
+		get(worker.FailTask(g.ctx, "registry", lease.ID, errors.New("the registry answered 500")))
+		g.wait(time.Minute)
+	}
+
 	g.openCase("task-failed", "an", engine.Opening{Procedure: "title-search"}, nil)
-	lease := get(worker.LeaseTasks(g.ctx, "registry", 1, time.Hour)).Leases[0]
-	get(worker.FailTask(g.ctx, "registry", lease.ID, errors.New("the registry answered 500")))
+	fail()
+	fail()
 
 	g.openCase("task-leased", "an", engine.Opening{Procedure: "title-search"}, nil)
-	get(worker.LeaseTasks(g.ctx, "registry", 1, 24*time.Hour))
+	fail()
+	g.want.Lease = get(worker.LeaseTasks(g.ctx, "registry", 1, 24*time.Hour)).Leases[0].ID
 }

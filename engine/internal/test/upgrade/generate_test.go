@@ -320,19 +320,21 @@ func (g generator) fill() {
 	g.wait(time.Hour)
 	g.do("reopened", "an", engine.Reopen, values{"reason": "Declined by mistake"})
 	g.do("reopened", "huong", engine.Confirm, nil)
-	g.openCase("confidential", "oanh", engine.Opening{Procedure: "denunciation"},
+	denunciation := engine.Opening{Procedure: "denunciation"}
+	denunciation.Exclude = []string{"chi", "huong"}
+	g.openCase("confidential", "oanh", denunciation,
 		values{"denouncer": "Đỗ Văn Kín", "accused": "Hồ Văn Mỗ", "several_places": "false"}, "denunciation")
 	get(g.as("oanh").Do(g.ctx, g.want.Cases["confidential"], engine.Command{
 		Event: engine.Admit,
 		Input: map[string]any{"officer": "phuc", "reason": "A second inspector"},
 	}))
 	g.do("confidential", "oanh", engine.Exclude, values{"officer": "binh", "reason": "A relative of the accused"})
-	g.do("confidential", "oanh", engine.Exclude, values{"officer": "huong", "reason": "She may be involved"})
-	g.do("confidential", "quang", engine.LiftExclusion, values{"officer": "huong", "reason": "She is not"})
+	g.do("confidential", "quang", engine.LiftExclusion, values{"officer": "huong", "reason": "She is not involved"})
 	g.openCase("objection", "an", engine.Opening{Procedure: "market-stall"}, nil)
 	g.do("flagged", "binh", engine.Claim, nil)
 	g.foundTown()
 	g.foundProvince()
+	g.foundHarbour()
 	g.checkpoint()
 
 	g.wait(22 * time.Hour)
@@ -342,6 +344,7 @@ func (g generator) fill() {
 	g.closeYesterday()
 	g.fillTown()
 	g.refile()
+	g.fillHarbour()
 	g.confirmClock()
 	g.leaseTasks()
 	surveyAudit := audit.For(operator.InDistrict("survey"))
@@ -362,6 +365,7 @@ func (g generator) fill() {
 	g.openCase("parked", "an", birth, values{"requester": "Hà Văn Chín", "child_name": "Hà Thu Thủy"}, documents...)
 	g.receiver.refused = g.want.Cases["parked"]
 	g.failDeliveries()
+	g.stopWebhook()
 	g.wait(time.Minute)
 	check(g.as("an").SaveDraft(g.ctx, g.want.Cases["parked"], "decline", map[string][]string{"reason": {"Half a sentence"}}))
 	session, _, err := access.SignIn(g.ctx, signin.Credentials{Login: "binh", Password: "seven herons cross the river"})
@@ -370,6 +374,7 @@ func (g generator) fill() {
 	// No background work follows, so the fixture has this bundle's first part still unopened, and the transition still
 	// undelivered.
 	g.do("bundle-accepted", "an", "accept", nil)
+	g.recordLeave()
 	get(surveyAudit.Request(g.ctx))
 	get(access.Operator(i18n.EN).Invite(g.ctx, "ward", "binh", "https://ward.example"))
 	g.checkpoint()
@@ -441,7 +446,7 @@ func (g generator) moveOn() {
 		{Case: "task-failed", Officer: "an", Event: "searched"},
 		{Case: "task-leased", Officer: "an", Event: "take_over"},
 	}
-	for _, m := range slices.Concat(wardTransitions, townTransitions) {
+	for _, m := range slices.Concat(wardTransitions, townTransitions, harbourTransitions) {
 		g.do(m.Case, m.Officer, m.Event, m.Values)
 		check(g.eng.RunOnce(g.ctx))
 		m.State = g.state(g.t, m.Case)

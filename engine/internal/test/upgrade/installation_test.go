@@ -115,13 +115,17 @@ type deliveries struct{ Events, Posts []string }
 // receiver stands for the systems outside the engine, and records what they get.
 type receiver struct {
 	webhookSecret string
-	// refused is the number of the case whose posts fail. While it is set, the town's webhooks and all notifications of
-	// a returned case fail too.
+	// refused is the number of the case whose posts fail. While it is set, the webhooks of the town and the harbour, and
+	// all notifications of a returned case, fail too.
 	refused string
 
 	mu      sync.Mutex
 	got     deliveries
 	digests []string // the officers who got a morning digest
+	// accountMail has the subjects of the messages about the account of the harbour's officer tu.
+	accountMail []string
+	// goneSecrets is the number of secrets that signed the latest post to goneURL.
+	goneSecrets int
 }
 
 func (r *receiver) record(list *[]string, item string) error {
@@ -142,10 +146,11 @@ func (r *receiver) handle(_ context.Context, e view.Event) error {
 
 func (r *receiver) Check(string) error { return nil }
 
-// The destinations at which deliveries fail: the town's webhooks, and an applicant's address.
+// The destinations at which deliveries fail: the webhooks of the town and the harbour, and an applicant's address.
 const (
 	rejectingURL   = "https://rejecting.example"
 	unreachableURL = "https://unreachable.example"
+	goneURL        = "https://gone.example"
 	deadAddress    = "nobody@mail.example"
 )
 
@@ -155,6 +160,13 @@ func (r *receiver) Send(_ context.Context, url string, secrets []string, _ strin
 	switch {
 	case isTowns && r.refused == "":
 		return nil
+	case url == goneURL && r.refused == "":
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.goneSecrets = len(secrets)
+		return nil
+	case url == goneURL:
+		return &errs.UnreachableError{Err: errors.New("410 Gone"), IsGone: true}
 	case url == rejectingURL:
 		return &errs.RejectedError{Err: errors.New("422 Unprocessable Content")}
 	case url == unreachableURL:
@@ -179,6 +191,9 @@ func (r *receiver) SendNotification(_ context.Context, n outbound.Notification) 
 	}
 	if r.refused != "" && slices.Contains(n.Topics, view.TopicReturned) {
 		return errors.New("451 try again later")
+	}
+	if n.To.Officer == "tu" && slices.Contains(n.Topics, view.TopicLogin) {
+		return r.record(&r.accountMail, n.Subject)
 	}
 	if !slices.Contains(n.Topics, view.TopicDigest) {
 		return nil

@@ -61,6 +61,16 @@ func TestReleasedFixturesUpgradeReplayAndKeepWorking(t *testing.T) {
 		t.Run("stored procedure", in.checkStoredProcedure)
 		t.Run("transfers", in.checkTransfers)
 		t.Run("reason for advice", in.checkReasonForAdvice)
+		if !f.predates(harbourRelease) {
+			t.Run("limits from dates", in.checkLimitsFromDates)
+			t.Run("reminders", in.checkReminders)
+			t.Run("computed and removed values", in.checkComputedAndRemovedValues)
+			t.Run("book of fees", in.checkBookOfFees)
+			t.Run("desk", in.checkDesk)
+			t.Run("exclusions", in.checkExclusions)
+			t.Run("tasks", in.checkTasks)
+			t.Run("leave and webhooks", in.checkLeaveAndWebhooks)
+		}
 
 		t.Run("moves", in.moveOpenCases)
 		t.Run("login hashes", in.checkLoginHashes)
@@ -347,7 +357,7 @@ func (in *installation) checkDeliveries(t *testing.T) {
 	}
 
 	var events, posts []string
-	for _, district := range districtsWithCases {
+	for _, district := range in.districtsWithCases() {
 		all, err := in.eng.Operator().InDistrict(district).Cases(t.Context(), view.Query{})
 		must(t, err)
 		for _, c := range all.Cases {
