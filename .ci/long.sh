@@ -197,7 +197,7 @@ alerts() {
 
 # release builds a release in .cache, and checks that the program runs from the archive, the package and the image.
 release() {
-  local out=$cache/release program newer
+  local out=$cache/release file program newer
   say "release"
   GOFLAGS=$user_flags # drop the build tag that test.sh adds
   rm -rf "$out"
@@ -205,6 +205,10 @@ release() {
   tar -xf "$out"/*.tar.gz -C "$out" --strip-components 1
   dpkg-deb --extract "$out"/*.deb "$out/deb"
   zgrep '^motcua-case-do ' "$out/deb/usr/share/man/man1/motcua-case-do.1.gz"
+  grep '^[^#]' cmd/motcua/release/files.txt | xargs git ls-tree -r --name-only HEAD | while read -r file; do
+    cmp "$out/$file" "$out/deb/usr/share/doc/motcua/$file" || exit
+  done
+  "$out/motcua" procedure test "$out/procedures/examples/permit"
   newer=$(find "$out/deb" -type f -newermt "@$(git log -1 --format=%ct)")
   if [ -n "$newer" ]; then
     printf 'newer than the commit, so another checkout would give another package:\n%s\n' "$newer"

@@ -5,6 +5,7 @@
 #
 # The script writes an archive with third-party notices for each platform in MOTCUA_PLATFORMS. For
 # Linux, it also writes a Debian package and a container image. SHA256SUMS lists all the files.
+# The archives and the package also get the guides and their examples, which files.txt lists.
 # It needs Go, git and GNU tar. The image also needs Debian's ca-certificates and tzdata. The other
 # tools are pinned in the go.mod next to this script.
 # It builds nothing if the changelog omits an incompatible API change; see breaks.sh.
@@ -104,6 +105,7 @@ image() {
   "${tar[@]}" --owner=0 --group=0 --mode=a+rX -cf "$2" -C "$layout" blobs index.json oci-layout
 }
 
+mapfile -t shipped < <(grep '^[^#]' "$here/files.txt")
 written=()
 for platform in $platforms; do
   os=${platform%/*} arch=${platform#*/}
@@ -114,12 +116,11 @@ for platform in $platforms; do
   GOOS=$os GOARCH=$arch go build -trimpath -ldflags "-s -w -X main.release=$version" -o "$stage/$program" ./cmd/motcua
   notices "$os" "$arch" >"$stage/NOTICES.txt"
   git -c tar.umask=022 archive --prefix="$name/" --output="$out/$archive" --add-file="$stage/$program" --add-file="$stage/NOTICES.txt" \
-    --add-file=cmd/internal/server/alerts.yaml HEAD LICENSE README.md CHANGELOG.md cmd/motcua/docs adapters/webui/guide \
-    procedures/LANGUAGE.md engine/i18n/locales/vi.po
+    --add-file=cmd/internal/server/alerts.yaml HEAD "${shipped[@]}"
   written+=("$archive")
   if [ "$os" = linux ]; then
     manuals "$stage/man"
-    git archive HEAD cmd/motcua/docs adapters/webui/guide | tar -x --no-same-permissions -C "$stage" # gives the files the commit's time, which nfpm preserves
+    git archive --prefix=doc/ HEAD "${shipped[@]}" | tar -x --no-same-permissions -C "$stage" # gives the files the commit's time, which nfpm preserves
     deb=motcua_${version#v}_$arch.deb
     VERSION=$version ARCH=$arch STAGE=$stage "$work/nfpm" package --config "$here/nfpm.yaml" --target "$out/$deb" >/dev/null
     image "$arch" "$out/$name.oci.tar"

@@ -19,11 +19,9 @@ contents:
   - {src: cmd/motcua/release/motcua.yaml, dst: /etc/motcua/motcua.yaml, type: config}
   - {src: cmd/motcua/release/environment, dst: /etc/motcua/environment, type: config, file_info: {mode: 0600}}
   - {src: cmd/internal/server/alerts.yaml, dst: /usr/share/motcua/alerts.yaml}
-  - {src: "${STAGE}/cmd/motcua/docs", dst: /usr/share/doc/motcua/docs, type: tree, expand: true}
-  - {src: "${STAGE}/adapters/webui/guide", dst: /usr/share/doc/motcua/guide, type: tree, expand: true}
-  - {src: procedures/LANGUAGE.md, dst: /usr/share/doc/motcua/LANGUAGE.md}
-  - {src: engine/i18n/locales/vi.po, dst: /usr/share/doc/motcua/vi.po}
-  - {src: CHANGELOG.md, dst: /usr/share/doc/motcua/CHANGELOG.md}
+  - {src: "${STAGE}/doc", dst: /usr/share/doc/motcua, type: tree, expand: true}
+  # The commands in failover.md copy these files from here.
+  - {src: "${STAGE}/doc/cmd/motcua/docs/deploy", dst: /usr/share/doc/motcua/docs/deploy, type: tree, expand: true}
   - {src: "${STAGE}/man/*.1.gz", dst: /usr/share/man/man1/, expand: true}
   - {src: LICENSE, dst: /usr/share/doc/motcua/copyright}
   - {src: "${STAGE}/NOTICES.txt", dst: /usr/share/doc/motcua/NOTICES.txt, expand: true}
