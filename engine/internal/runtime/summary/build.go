@@ -202,8 +202,8 @@ func (b *builder) read(ctx context.Context, c *pageCase, stored *store.Loaded) e
 }
 
 // historyOf replays a case's journal entries, and returns the case's history as of the last entry. It first loads every
-// procedure version that the case has used. The entries must come from [record.Decode], which checks that they begin
-// with the case's opening.
+// procedure version that the case has used. The entries must come from [record.DecodeInto], which checks that they
+// begin with the case's opening.
 func (b *builder) historyOf(
 	ctx context.Context, buffer *history.Buffer, entries []journal.Entry,
 ) (*history.History, error) {

@@ -60,12 +60,11 @@ func Resume(earlier *Journal, stored *store.Loaded) (*Journal, error) {
 	return folded, nil
 }
 
-// Decode decodes the entries of a stored journal, for a caller that will apply them itself. It verifies that the
+// DecodeInto decodes the entries of a stored journal, for a caller that will apply them itself. It verifies that the
 // entries are complete, correctly hashed and in order, and that the first entry opens this case. If a check fails, it
 // returns the same error as [Fold].
-func Decode(stored *store.Loaded) ([]journal.Entry, error) { return DecodeInto(nil, stored) }
-
-// DecodeInto is like [Decode], but reuses the memory of the entries in buf, which must no longer be in use.
+//
+// DecodeInto reuses the memory of the entries in buf, which must no longer be in use. buf may be nil.
 func DecodeInto(buf []journal.Entry, stored *store.Loaded) ([]journal.Entry, error) {
 	if entries, ok := decodeInOrder(buf, stored); ok {
 		return entries, nil

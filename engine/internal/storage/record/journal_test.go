@@ -73,7 +73,7 @@ func TestFoldRebuildsCaseFromJournalOrReturnsNotFound(t *testing.T) {
 }
 
 func TestDecodeRejectsDamagedJournalWithSameErrorAsFold(t *testing.T) {
-	if entries, err := record.Decode(storedCase(t, 5, nil)); err != nil || len(entries) != 5 || entries[4].Seq != 5 {
+	if entries, err := record.DecodeInto(nil, storedCase(t, 5, nil)); err != nil || len(entries) != 5 || entries[4].Seq != 5 {
 		t.Errorf("a sound journal: %+v, %v", entries, err)
 	}
 
@@ -91,7 +91,7 @@ func TestDecodeRejectsDamagedJournalWithSameErrorAsFold(t *testing.T) {
 		"back in time":     storedCase(t, 3, func(e *journal.Entry) { e.At = e.At.AddDate(0, 0, -int(e.Seq)) }),
 	} {
 		_, want := record.Fold(stored)
-		if _, got := record.Decode(stored); got == nil || want == nil || got.Error() != want.Error() {
+		if _, got := record.DecodeInto(nil, stored); got == nil || want == nil || got.Error() != want.Error() {
 			t.Errorf("%s: %v, want %v", name, got, want)
 		}
 	}
