@@ -18,14 +18,14 @@ type StepVisits struct {
 const recentVisits = 100
 
 // VisitsFor returns, in order, the visits on which the time limit of step depends under rules. The result includes
-// visits to other steps, and must not be modified.
+// visits to other steps, and may be appended to, but not otherwise modified.
 //
 // Under [journal.Edition.ForgetsOldVisits], those are the latest 100 visits, all visits since the step's current task
 // began, and the step's first visit. Otherwise they are all visits.
 func (c *Case) VisitsFor(step string, rules journal.Edition) []sla.StateVisit {
 	all := &c.Fold.Visits
 	if len(all.Sealed) == 0 {
-		return all.Tail
+		return slices.Clip(all.Tail)
 	}
 
 	var visits []sla.StateVisit
@@ -34,7 +34,7 @@ func (c *Case) VisitsFor(step string, rules journal.Edition) []sla.StateVisit {
 		visits = append(visits, *all.At(place.First))
 	}
 
-	visits = slices.Grow(visits, all.Len()-from)
+	visits = slices.Grow(visits, all.Len()-from+1) // callers often add the current visit
 	for i := from; i < all.Len(); i++ {
 		visits = append(visits, *all.At(i))
 	}
