@@ -29,8 +29,8 @@ func (a *Breakdown) budgetDuring(span *Span) sla.Budget {
 	cal, total := a.history.Calendar, row.totalDuring(span)
 	return sla.Budget{
 		IsRest:    true,
-		Limit:     running(cal, total.Started, total.Due, total.Pauses),
-		TotalLeft: running(cal, span.From, calendar.Later(span.From, total.Due), total.Pauses),
+		Limit:     running(cal, total.Started, total.Due, total.PausesSince(total.Started)),
+		TotalLeft: running(cal, span.From, calendar.Later(span.From, total.Due), total.PausesSince(span.From)),
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/loop"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 // Pass is an action that sent a case away, such as a forward or a return, with the journal entries that show it. The
@@ -117,6 +118,7 @@ type passReader struct {
 	breakdown func() *Breakdown
 	list      []Pass
 	firstIn   map[string]*history.Entry // caches the first entry that was made in each state
+	stopwatch sla.Stopwatch             // for the step timer
 }
 
 // read appends a pass to r.list if entry e records one.
@@ -239,13 +241,13 @@ func (r *passReader) isUndone(e *history.Entry) bool {
 // The pass ends at the next entry that records an answer to any optional consultation.
 func (r *passReader) readAdvice(e *history.Entry) {
 	asked := r.askedParty(r.Case.Child(e.ChildRequests[0].ID))
-	p := r.newPass(loop.Advice, e, asked)
+	asker := r.passer(e).Unit
 
 	// Requests that a unit has outstanding at the same time count as one pass.
 	for i := range r.list {
 		earlier := &r.list[i]
 		isUnanswered := earlier.Back == 0 || earlier.Back > e.Seq
-		if earlier.Kind == loop.Advice && earlier.By.Unit == p.By.Unit && isUnanswered {
+		if earlier.Kind == loop.Advice && earlier.By.Unit == asker && isUnanswered {
 			if !slices.Contains(earlier.To, asked) {
 				earlier.To = append(earlier.To, asked)
 			}
@@ -254,6 +256,7 @@ func (r *passReader) readAdvice(e *history.Entry) {
 		}
 	}
 
+	p := r.newPass(loop.Advice, e, asked)
 	p.Shown = e.Seq
 	p.Back = r.firstAfter(e, func(later *history.Entry, _ *casefile.Case) bool {
 		request := answeredBy(r.History, later)

@@ -133,7 +133,7 @@ func (f *Facts) DaysOver(declared string) int64 {
 	daysAfter := func(at time.Time) int64 { return int64(max(0, f.Zone.DateOf(at)-lastDay)) }
 
 	days := daysAfter(end)
-	for _, pause := range timer.Pauses {
+	for _, pause := range timer.PausesSince(timer.Due) {
 		days -= daysAfter(calendar.Earliest(pause.To, end)) - daysAfter(calendar.Earliest(pause.From, end))
 	}
 	return days

@@ -38,6 +38,8 @@ type search struct {
 	allPasses attribution.Passes // cached by passes
 	hasPasses bool
 
+	stopwatch sla.Stopwatch // used by isNearlyOut
+
 	// next is the earliest time after Until at which the findings could change without a new entry. It is complete only
 	// if wantsNext is set.
 	next      time.Time
@@ -272,13 +274,13 @@ func runningTime(cal *calendar.Calendar, from, to time.Time, pauses []calendar.P
 // isNearlyOut reports whether a timer has at most the given percentage of its working time left at the given moment. It
 // returns false if the timer is stopped, is paused or has no due date. The calendar must be the one that was used to
 // compute timer.Due.
-func isNearlyOut(cal *calendar.Calendar, timer *sla.Timer, at time.Time, percent int) bool {
+func (s *search) isNearlyOut(cal *calendar.Calendar, timer *sla.Timer, at time.Time, percent int) bool {
 	if !timer.Active || timer.Paused() || timer.Due.IsZero() {
 		return false
 	}
 
 	left := cal.Between(at, timer.Due)
-	all := runningTime(cal, timer.Started, timer.Due, timer.Pauses)
+	all := s.stopwatch.Until(runningTime, cal, timer, timer.Due)
 	return isSpent(left, all, percent)
 }
 

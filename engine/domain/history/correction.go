@@ -1,6 +1,7 @@
 package history
 
 import (
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/journal"
@@ -25,7 +26,11 @@ func IsBacklogReceipt(e *journal.Entry) bool {
 //
 // Corrections to the arrival time of additional documents are not included.
 func (h *History) StatedReceipts() (stated []*Entry) {
-	for _, e := range h.all((*Entry).datesApplication) {
+	for _, seq := range h.index.receipts {
+		e := &h.Entries[seq-1]
+		if !e.Stands() || !e.datesApplication() {
+			continue
+		}
 		if e.PostponesReceipt() {
 			stated = nil
 		}
@@ -36,6 +41,12 @@ func (h *History) StatedReceipts() (stated []*Entry) {
 
 func (e *Entry) datesApplication() bool {
 	return e.Kind == journal.ReceivedEarlier && e.Correction.Supply == 0
+}
+
+// PostponesReceiptAfter reports whether an entry after entry seq corrects a time of receipt to a later one.
+func (h *History) PostponesReceiptAfter(seq int64) bool {
+	postpones := func(later int64) bool { return later > seq && h.Entries[later-1].PostponesReceipt() }
+	return slices.ContainsFunc(h.index.receipts, postpones)
 }
 
 // CorrectedSupply returns the time at which missing documents really arrived, if an officer has corrected that time. It

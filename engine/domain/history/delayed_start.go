@@ -87,7 +87,7 @@ func (h *History) overrunOfStep(began, ended *Entry, from, to time.Time) time.Du
 	}
 
 	used := h.Calendar.Between(from, to)
-	for _, pause := range ended.Before.StepTimer.Pauses {
+	for _, pause := range ended.Before.StepTimer.PausesSince(time.Time{}) {
 		used -= h.Calendar.Between(pause.From, calendar.Earliest(pause.To, to))
 	}
 	return max(0, used-began.DayCalendar.Between(began.EffectiveAt(), step.Due))

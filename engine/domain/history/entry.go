@@ -20,7 +20,8 @@ type Entry struct {
 	// IsUndone is true if a later entry has cancelled this one, by taking it back, or by reopening or voiding the case.
 	IsUndone bool
 	// Before is a partial copy of the case just before the entry. It omits field values, documents, the counts of
-	// states and events, and most child cases; see [History.snapshot].
+	// states and events, and most child cases; see [History.snapshot]. Read the pauses of its timers with
+	// [sla.Timer.PausesSince].
 	Before *casefile.Case
 	// Machine is the version of the procedure that the case ran under just before the entry.
 	Machine *procedure.Machine

@@ -87,6 +87,13 @@ func fill(v reflect.Value, n *int) {
 			}
 		}
 		return
+	case sla.Timer: // only a history's snapshots have OlderPauses
+		for i := range v.NumField() {
+			if v.Type().Field(i).Name != "OlderPauses" {
+				fill(v.Field(i), n)
+			}
+		}
+		return
 	case journal.Kind:
 		v.SetString(string(journal.Moved))
 		return

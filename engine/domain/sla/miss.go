@@ -29,7 +29,8 @@ func (t *Timer) Missed(until time.Time) (missed []Miss) {
 		// Due is zero, and so cannot be missed, if the timer is paused with time left or has no limit.
 		if !limit.Due.IsZero() && stopped.After(limit.Due) {
 			from := limit.Limit.Start(time.Time{})
-			missed = append(missed, Miss{t.Name, limit.Run, limit.Started, limit.Due, stopped, limit.Pauses, from})
+			pauses := limit.PausesSince(time.Time{})
+			missed = append(missed, Miss{t.Name, limit.Run, limit.Started, limit.Due, stopped, pauses, from})
 		}
 	}
 

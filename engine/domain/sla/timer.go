@@ -36,8 +36,10 @@ type Timer struct {
 	// Started and Stopped are the start and the end of the latest run. FirstStarted is the start of run 1.
 	Started, Stopped, FirstStarted time.Time
 	// Pauses lists the pauses of the latest run, sorted and without overlaps. The last pause may be open (not yet
-	// ended).
+	// ended). A snapshot in a history may list only its latest pauses, so read it with [Timer.PausesSince].
 	Pauses []calendar.Pause
+	// OlderPauses holds the pauses before Pauses. Only [Timer.Freeze] sets it, and it is never modified or stored.
+	OlderPauses []calendar.Pause `json:"-"`
 
 	// These dates are zero if they do not apply, are not known until a pause ends, or are beyond the end of the
 	// calendar:
@@ -113,22 +115,23 @@ func (t *Timer) EndedLate() bool { return !t.Active && !t.Due.IsZero() && t.Stop
 
 // CountedPauses returns the pauses to pass to the calendar when computing the due date of t.
 //
-// This is t.Pauses, unless t was stopped during a pause with time still left. Stopping closed that pause, but the
-// remaining time never ran, so t must not get a due date. CountedPauses then returns a copy in which the last pause is
-// open.
+// Those are all its pauses, unless t was stopped during a pause with time still left. Stopping closed that pause, but
+// the remaining time never ran, so t must not get a due date. CountedPauses then returns a copy in which the last pause
+// is open.
 func (t *Timer) CountedPauses() []calendar.Pause {
-	if t.Active || len(t.Pauses) == 0 {
-		return t.Pauses
+	pauses := t.PausesSince(time.Time{})
+	if t.Active || len(pauses) == 0 {
+		return pauses
 	}
 
-	last := len(t.Pauses) - 1
-	stoppedWhilePaused := t.Pauses[last].To.Equal(t.Stopped)
+	last := len(pauses) - 1
+	stoppedWhilePaused := pauses[last].To.Equal(t.Stopped)
 	hadTimeLeft := t.Due.IsZero() // a paused timer has a due date only if that passed before the pause
 	if !stoppedWhilePaused || !hadTimeLeft {
-		return t.Pauses
+		return pauses
 	}
 
-	pauses := slices.Clone(t.Pauses)
+	pauses = slices.Clone(pauses)
 	pauses[last].To = time.Time{}
 	return pauses
 }

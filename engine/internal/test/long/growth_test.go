@@ -32,9 +32,12 @@ import (
 // A quadratic cost makes four times the entries allocate up to sixteen times as much.
 func TestAllocationsGrowNoFasterThanTheJournal(t *testing.T) {
 	const short, long, tolerated = 200, 800, 5.0
-	for _, kind := range []string{
-		"notes", "returns", "requests", "repeats", "corrections", "payments", "refunds", "undos",
-	} {
+	// In these kinds the case stays on one task. A decision reads all the task's visits, and an audit repeats every
+	// decision, so the audit is known to be quadratic; see "Limits" in the guide to cases.
+	oneTask := []string{"supplements", "forwards", "assignments"}
+	for _, kind := range append([]string{
+		"notes", "returns", "requests", "repeats", "corrections", "payments", "refunds", "undos", "suspensions",
+	}, oneTask...) {
 		t.Run(kind, func(t *testing.T) {
 			w := newWard(t)
 			w.grow(runs[kind], short)
@@ -42,6 +45,9 @@ func TestAllocationsGrowNoFasterThanTheJournal(t *testing.T) {
 			w.grow(runs[kind], long)
 
 			for reader, cost := range w.costs() {
+				if reader == "audit" && slices.Contains(oneTask, kind) {
+					continue
+				}
 				if was := before[reader]; cost.bytes > tolerated*was.bytes || cost.objects > tolerated*was.objects {
 					t.Errorf("%s allocates %+v for %d entries, and %+v for %d", reader, was, short, cost, long)
 				}

@@ -43,7 +43,9 @@ states:
     owner: clerk
     duty: Check
     within: 2 working days
+    forward_to: [inspector]
     transitions:
+      halt: {title: Suspend, needs: [reason], suspends: 5 days}
       validate: {title: Validate, to: inspect}
       pay: {title: Take a payment, needs: [fee_paid]}
       attach: {title: Attach a plan, needs: [plan]}
@@ -142,6 +144,22 @@ var runs = map[string]func(w *ward){
 		w.do("cleo", "ask", w.with(engine.KeyLacks, []string{"plan"}))
 		w.now = w.now.Add(24 * time.Hour)
 		w.do("cleo", "supplied", input{"plan": engine.OnPaper})
+	},
+	"supplements": func(w *ward) {
+		w.do("cleo", "ask", w.with(engine.KeyLacks, []string{"plan"}))
+		w.do("cleo", "supplied", input{"plan": engine.OnPaper})
+	},
+	"suspensions": func(w *ward) {
+		w.do("cleo", "halt", w.because())
+		w.do("cleo", engine.Resume, nil)
+	},
+	"forwards": func(w *ward) {
+		w.do("cleo", engine.Forward, w.with(engine.KeyUnit, "site"))
+		w.do("ivan", engine.Forward, w.with(engine.KeyUnit, "desk"))
+	},
+	"assignments": func(w *ward) {
+		w.do("dana", engine.Assign, w.with(engine.KeyOfficer, "dana"))
+		w.do("dana", engine.Assign, w.with(engine.KeyOfficer, "cleo"))
 	},
 	"corrections": func(w *ward) {
 		w.do("cleo", engine.Correct, w.with("owner_name", fmt.Sprint("Âu Văn ", w.seq)))
