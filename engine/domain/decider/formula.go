@@ -124,10 +124,10 @@ func (d *env) isDue(formula *procedure.Formula, e *journal.Entry, on occasion) b
 		slices.ContainsFunc(e.Data, func(v journal.FieldValue) bool { return formula.Reads(v.Name) })
 }
 
-// paysComputedFee reports whether facts.Draft corrects the amount paid to what the fee's formula gives, as after a refund
-// for a mistyped input. The fee then changes with it, unless an officer has replaced it.
+// paysComputedFee reports whether, after the correction facts.Draft, the amount paid is what the fee's formula gives. The
+// fee then follows, unless an officer has replaced it. A mistyped input and its payment can so be corrected in any order.
 func (d *env) paysComputedFee(formula *procedure.Formula, facts *casefile.Facts) bool {
-	if !facts.Draft.RecordsFee() || !d.c.IsComputed(procedure.FeeDue) {
+	if !d.c.IsComputed(procedure.FeeDue) {
 		return false
 	}
 	fee, err := formula.Eval(facts)

@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
-// computedFeeActs returns an act for each officer who changed the case's computed fee, or who completed the case although
-// that fee is not recorded as paid.
+// computedFeeActs returns an act for each officer who replaced or removed the case's computed fee, or who completed the
+// case although that fee is not recorded as paid.
 func (ca *caseAudit) computedFeeActs() (acts []act) {
 	for i := range ca.entries {
 		entry := &ca.entries[i]
@@ -22,7 +22,7 @@ func (ca *caseAudit) computedFeeActs() (acts []act) {
 		if entry.Correction != nil {
 			by = entry.Correction.By
 		}
-		changed := evidenceAct(auditview.CheckFee, entry, by, i18n.T("replaced or lowered a computed fee"))
+		changed := evidenceAct(auditview.CheckFee, entry, by, i18n.T("replaced or removed a computed fee"))
 		changed.row = ca.rowOfEntry(entry, what)
 		acts = append(acts, changed)
 	}
@@ -39,26 +39,36 @@ func (ca *caseAudit) computedFeeActs() (acts []act) {
 	return acts
 }
 
-// feeChange says how an officer's entry replaced a computed fee, lowered it by a correction, or removed it together with
-// one of its inputs. It returns the zero Text for any other entry.
+// feeChange says how an officer's entry replaced a computed fee, or removed it together with one of its inputs. It
+// returns the zero Text for any other entry, and for an amount that the formula gives, whether or not it was typed.
 func (ca *caseAudit) feeChange(entry *journal.Entry) i18n.Text {
 	fee := journal.FindFieldValue(entry.Data, procedure.FeeDue)
 	if fee == nil || !journal.IsOfficer(entry.Actor) || entry.Kind.IsAnnotation() {
 		return i18n.Text{}
 	}
-	amount := func(value *journal.FieldValue) i18n.Text {
-		return casefile.MoneyText(value.Input().Text, ca.history.Calendar.Zone())
+	zone := ca.history.Calendar.Zone()
+	amount := func(value *journal.FieldValue) i18n.Text { return casefile.MoneyText(value.Input().Text, zone) }
+
+	before := ca.replay.CaseBefore(ca.history, entry.Seq)
+	if formula := ca.history.Entries[entry.Seq-1].Machine.Formula(procedure.FeeDue); formula != nil && fee.Source == journal.Replaced {
+		lawful, err := formula.Eval(&casefile.Facts{Case: before, Draft: entry, Instant: entry.EffectiveAt(), Zone: zone})
+		switch {
+		case err != nil: // the formula gives no amount to compare with
+		case lawful == fee.Value:
+			return i18n.Text{}
+		default:
+			return i18n.T("the fee was set to %s, but its formula gives %s", amount(fee), amount(&journal.FieldValue{Value: lawful}))
+		}
 	}
 
-	old := journal.FindFieldValue(ca.replay.CaseBefore(ca.history, entry.Seq).Data, procedure.FeeDue)
+	old := journal.FindFieldValue(before.Data, procedure.FeeDue)
 	wasComputed := old != nil && old.IsComputed()
-	isLowered := wasComputed && entry.Correction != nil && fee.Value.Int < old.Value.Int
 	switch {
 	case wasComputed && fee.IsRemoval():
 		return i18n.T("the fee of %s was removed", amount(old))
 	case old == nil && fee.Source == journal.Replaced:
 		return i18n.T("the fee was set to %s", amount(fee))
-	case fee.Source == journal.Replaced, wasComputed && !fee.IsComputed(), isLowered:
+	case fee.Source == journal.Replaced, wasComputed && !fee.IsComputed():
 		return i18n.T("the fee was changed from %s to %s", amount(old), amount(fee))
 	}
 	return i18n.Text{}

@@ -21,6 +21,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // withFormulas is a procedure for the district [StaffedWard]. Its cases are received on Monday 2 March 2026, which is
@@ -210,7 +211,6 @@ func TestReplacedFeeStaysAndIsListedByAudit(t *testing.T) {
 	// Removing an input must not be a quiet way round the formula.
 	openWithFormulas(c, "pages=5 copies=3").do("binh", "count", "clear=pages fee_due=0")
 	openWithFormulas(c, "pages=5 copies=3").do("binh", "count", "clear=pages")
-	openWithFormulas(c, "pages=5 copies=3").do("binh", engine.Correct, "copies=1 reason=Typo")
 	openWithFormulas(c, "pages=5 copies=3 fee_due=0 reason=Exempt").want("fee_due=0")
 	openWithFormulas(c, "pages=5 copies=3 fee_due=21000 reason=Same") // replaces nothing
 
@@ -219,22 +219,64 @@ func TestReplacedFeeStaysAndIsListedByAudit(t *testing.T) {
 	short.do("binh", "pass", "")
 	short.do("chi", "sign", "")
 
-	verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{})
-	Must(t, err)
-	var rows []string
+	const exempted = "the fee was set to 0 VND, but its formula gives 21,000 VND"
+	want := []string{
+		"1,000 VND of the fee due is not recorded as paid", "the fee of 21,000 VND was removed",
+		"the fee was changed from 21,000 VND to 0 VND", exempted, exempted, exempted,
+	}
+	if rows := auditedFees(c); !slices.Equal(rows, want) {
+		t.Errorf("the audit lists %q, want %q", rows, want)
+	}
+}
+
+// auditedFees returns the sorted lines that an audit of c lists about computed fees.
+func auditedFees(c *City) (rows []string) {
+	c.T.Helper()
+	verdict, err := audit.Replay(c.T.Context(), c.Store, audit.Options{})
+	Must(c.T, err)
 	for _, found := range verdict.Findings {
 		for _, row := range found.Rows {
-			rows = append(rows, row.What.EN)
+			if found.Check == auditview.CheckFee {
+				rows = append(rows, row.What.EN)
+			}
 		}
 	}
 	slices.Sort(rows)
-	const changed = "the fee was changed from 21,000 VND to 0 VND"
-	want := []string{
-		"1,000 VND of the fee due is not recorded as paid", "the fee of 21,000 VND was removed", changed, changed, changed,
-		"the fee was changed from 21,000 VND to 7,000 VND", "the fee was set to 0 VND",
-	}
-	if !slices.Equal(rows, want) {
-		t.Errorf("the audit lists %q, want %q", rows, want)
+	return rows
+}
+
+// The clerk types 40 pages instead of 4, so the fee is 42,000 instead of 6,000.
+func TestAuditDoesNotListFeeThatFollowsItsCorrectedInput(t *testing.T) {
+	for name, tt := range map[string]struct {
+		paid        string
+		corrections []string
+	}{
+		"before the payment":        {"", []string{"pages=4"}},
+		"pages, then payment":       {"42000", []string{"pages=4", "fee_paid=6000"}},
+		"payment, then pages":       {"42000", []string{"fee_paid=6000", "pages=4"}},
+		"the right amount was paid": {"6000", []string{"pages=4"}},
+		"the fee is typed as well":  {"42000", []string{"pages=4", "fee_due=6000", "fee_paid=6000"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := openWithFormulas(formulaCity(t), "pages=40 copies=1")
+			if tt.paid != "" {
+				f.do("binh", "pay", "fee_paid="+tt.paid)
+			}
+			for _, correction := range tt.corrections {
+				f.do("binh", engine.Correct, correction+" reason=Typo")
+				if strings.HasPrefix(correction, "fee_paid") {
+					f.do("an", engine.Confirm, "")
+				}
+			}
+			f.do("binh", "pay", "fee_paid=6000")
+			f.do("binh", "pass", "")
+			f.do("chi", "sign", "")
+
+			f.want("fee_due=6000")
+			if rows := auditedFees(f.City); len(rows) > 0 {
+				t.Errorf("the audit lists %q", rows)
+			}
+		})
 	}
 }
 
