@@ -88,6 +88,25 @@ func TestDownloadsHaveNumbersAndDatesButNoFeeOfAVoidedDouble(t *testing.T) {
 	}
 }
 
+func TestPageOfVoidedDoubleShowsItsFeeAsPaidOnlyIfMoneyWasTaken(t *testing.T) {
+	act := newEmptyWard(t)
+	original := act.paidCopy(42000)
+	voidedPage := func(isNotPaid bool) response {
+		double := act.paidCopy(42000)
+		act.mustDo(double, "em", engine.Void, map[string]any{
+			engine.KeyDuplicateOf: original, engine.KeyNotPaid: isNotPaid, engine.KeyReason: "Nhập hai lần",
+		})
+		act.mustDo(double, "diep", engine.Confirm, nil)
+		return act.get("em", "/cases/"+double)
+	}
+
+	const cancelled = "0 đồng (đã ghi 42.000 đồng, sau đó đã hủy)"
+	act.expect(voidedPage(true), http.StatusOK, cancelled)
+	taken := voidedPage(false)
+	act.expect(taken, http.StatusOK, "Đã thu 42.000 đồng ngày 01/12/2026")
+	act.expectNone(taken, cancelled)
+}
+
 func TestCounterOpensNothingUntilTheFeeIsValid(t *testing.T) {
 	act := newEmptyWard(t)
 	for _, fee := range []string{"20,000", "20k", "-5"} {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -61,6 +62,24 @@ func (c *Case) paidText() string {
 		parts = append(parts, c.tr("%s paid in another case", c.amount(copied).Text))
 	}
 	return strings.Join(parts, "; ")
+}
+
+// markCancelledFee rewrites the amount paid in fields if the case's void has cancelled its payments, because a void
+// leaves the case's values as they were. c.History must be loaded.
+func (c *Case) markCancelledFee(fields []view.Value) {
+	var cancelled int64
+	for _, payment := range c.History.Payments() {
+		for _, change := range payment.Changes {
+			if change.Entry.Kind == journal.Voided {
+				cancelled += change.Less
+			}
+		}
+	}
+
+	i := slices.IndexFunc(fields, func(field view.Value) bool { return field.Name == procedure.FeePaid })
+	if i >= 0 && cancelled > 0 {
+		fields[i].Value = c.tr("%s (%s was recorded, and then cancelled)", c.amount(0).Text, c.amount(cancelled).Text)
+	}
 }
 
 // feeHelp returns the help text of the form field that records a payment. c.History must be loaded.
