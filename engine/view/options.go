@@ -127,6 +127,8 @@ type Options struct {
 	//
 	// DueTitle names ResultDue if it is not the date of the result; see [Slip.DueTitle].
 	DueTitle string `json:"-"`
+	// FeeDue is what [FormField.FeeDue] would be once the case is opened. It is "" for an existing case.
+	FeeDue string `json:"-"`
 	// IsEnded reports whether the case has ended, so that only built-in commands such as corrections and explanations
 	// are still possible.
 	IsEnded bool `json:"-"`

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // This file lets one form both open and end a case whose result was signed on paper while the applicant waited, such as
@@ -49,7 +50,9 @@ func signatureTransition(m *procedure.Machine) *procedure.Transition {
 
 // signatureFields returns the inputs that an application form offers for [signatureTransition], with the values that
 // the user has posted. The transition's other inputs are rarely needed, and are left to the case's page.
-func signatureFields(req *ui.Request, m *procedure.Machine) (fields []forms.Field) {
+//
+// Once a signature is posted, the input for the payment has a question unless it equals feeDue; see [view.Options].
+func signatureFields(req *ui.Request, m *procedure.Machine, feeDue string) (fields []forms.Field) {
 	transition := signatureTransition(m)
 	if transition == nil {
 		return nil
@@ -70,6 +73,9 @@ func signatureFields(req *ui.Request, m *procedure.Machine) (fields []forms.Fiel
 			field.Name = signaturePrefix + forms.NumberPrefix + name
 			field.Input = "number"
 		}
+		if name == procedure.FeePaid {
+			field.Question = askAboutPayment(req, feeDue)
+		}
 		field.Given = req.R.PostForm[field.Name]
 		if problem := signatureProblem(declared, req.R.PostForm.Get(field.Name), req.Lang); !problem.IsZero() {
 			field.Problem = ui.Sentence(problem.In(req.Lang))
@@ -85,6 +91,20 @@ func signatureFields(req *ui.Request, m *procedure.Machine) (fields []forms.Fiel
 		fields = append(fields, reason)
 	}
 	return fields
+}
+
+// askAboutPayment returns a question if the posted form has a signature, and records another payment than feeDue, or
+// none. Otherwise it returns nil.
+func askAboutPayment(req *ui.Request, feeDue string) *forms.Question {
+	signature := signatureOf(req.R.PostForm)
+	if len(signature) == 0 {
+		return nil
+	}
+
+	name := forms.NumberPrefix + procedure.FeePaid
+	given := maps.Clone(req.R.PostForm)
+	given.Set(name, signature.Get(name))
+	return forms.AskAboutFee(req, &view.FormField{Name: procedure.FeePaid, FeeDue: feeDue}, given)
 }
 
 // signatureProblem returns why the engine would refuse typed as the value of declared, or the zero Text. The engine
@@ -123,7 +143,7 @@ func signatureOf(posted url.Values) url.Values {
 var errSignature = errors.New("the signature cannot be recorded")
 
 // checkSignature returns an error if opening the case would lose what the clerk entered about its signature, or
-// would leave the case open because a value is invalid. name is the case's procedure.
+// would leave the case open because a value is invalid, or if the payment is in doubt. name is the case's procedure.
 func checkSignature(req *ui.Request, name string, signature url.Values) error {
 	form := req.R.PostForm
 	isReadyAtReceipt := form.Has(readyAtReceiptBox)
@@ -142,9 +162,13 @@ func checkSignature(req *ui.Request, name string, signature url.Values) error {
 	if err != nil {
 		return err
 	}
-	for _, field := range signatureFields(req, doc.Machine) {
+	opening, _ := openingForm(req, name, form) // opening the case will report any error
+	for _, field := range signatureFields(req, doc.Machine, ui.Deref(opening).FeeDue) {
 		if field.Problem != "" {
 			return ui.BadRequest(errSignature, "no case was opened: %s", strings.TrimSuffix(field.Problem, "."))
+		}
+		if field.Question != nil && !field.Question.IsAnswered {
+			return forms.ErrUnanswered
 		}
 	}
 	return nil
@@ -170,10 +194,7 @@ func recordSignature(req *ui.Request, opened engine.Result, signature url.Values
 	// Derive the command ID from the case, so that a form that is sent twice makes the transition only once.
 	cmd := engine.Command{ID: opened.Case + "/" + transition.Event, Event: transition.Event}
 	forms.ReadFields(&cmd, signature)
-	var ended engine.Result
-	if err = checkFeePaid(req, opened.Case, cmd, signature); err == nil {
-		ended, err = req.Client.Do(req.Ctx(), opened.Case, cmd)
-	}
+	ended, err := req.Client.Do(req.Ctx(), opened.Case, cmd)
 	if forms.IsRefusal(err) {
 		req.R.PostForm = url.Values{
 			"do": {transition.Event}, "from": {"/reception"}, readyAtReceiptBox: req.R.PostForm[readyAtReceiptBox],
@@ -200,26 +221,6 @@ func recordSignature(req *ui.Request, opened engine.Result, signature url.Values
 		}
 	}
 	return req.Redirect(ui.BuildURL("/reception", done))
-}
-
-// errFeeInDoubt means that a new case was opened but not ended, because its payment differs from its fee.
-var errFeeInDoubt = &errs.Error{
-	Kind:    errs.ErrInvalid,
-	Message: i18n.T("the case was opened, but the hand-over is not recorded yet; check the amount paid"),
-}
-
-// checkFeePaid returns errFeeInDoubt if cmd, which records signature in the case with the given ID, does not pay
-// the fee. It adds an empty payment to signature if there is none, so that the transition's own form asks about it.
-func checkFeePaid(req *ui.Request, id string, cmd engine.Command, signature url.Values) error {
-	name := forms.NumberPrefix + procedure.FeePaid
-	signature.Set(name, signature.Get(name))
-
-	doc, _ := req.Client.Options(req.Ctx(), id, cmd) // executing the command will report any error
-	option := ui.Deref(forms.FindOption(doc.Options, cmd.Event))
-	if field := option.Form.Field(procedure.FeePaid); option.Possible && field != nil && forms.AskAboutFee(req, field, signature) != nil {
-		return errFeeInDoubt
-	}
-	return nil
 }
 
 // requestReadyAtReceipt asks a head to confirm that the result of the case with the given ID was ready at the posted

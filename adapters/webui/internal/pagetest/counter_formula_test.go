@@ -3,8 +3,9 @@ package pagetest
 import (
 	"net/http"
 	"net/url"
-	"regexp"
 	"testing"
+
+	"github.com/motcua/motcua/engine/view"
 )
 
 func TestCounterShowsComputedFeeBeforeItIsTaken(t *testing.T) {
@@ -39,24 +40,44 @@ func TestCounterAsksWhyAnotherFeeIsCharged(t *testing.T) {
 	act.expect(act.submit("em", "/reception", form), http.StatusOK, "<dd>0 đồng")
 }
 
-func TestCounterQuestionsShortPaymentAndLogbookNotesIt(t *testing.T) {
-	act := newEmptyWard(t)
-	asked := act.post("em", "/reception", url.Values{
-		"procedure": {"certified-copy"}, "id": {"1"}, "value.requester": {"Lê Văn Tám"},
-		"number.copies": {"3"}, "number.pages": {"5"}, "paper.original": {"on"}, "paper.copy": {"on"},
-		"signature.value.signed_by": {"Nguyễn Đức Anh"},
-	})
-	act.expect(asked, http.StatusUnprocessableEntity, "Phí phải nộp là 21.000 đồng, nhưng số đã thu đang ghi là 0 đồng")
+func TestCounterQuestionsShortPaymentBeforeItOpensCaseAndLogbookNotesIt(t *testing.T) {
+	signer := []string{"value.signed_by", "Nguyễn Đức Anh"}
+	for name, tt := range map[string]struct {
+		form         url.Values
+		input, value string // they make the fee 21,000
+	}{
+		"computed":  {signedCopyForm("a", signer...), "number.pages", "19"},
+		"typed":     {signedCopyForm("a", signer...), "number.fee_due", "21.000"},
+		"power cut": {paperCopyForm("a", "2026-12-02T14:00"), "number.pages", "19"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			act, form := wardOnThursday(t), tt.form
+			form.Set(tt.input, tt.value)
+			act.expect(act.post("em", "/reception", form), http.StatusUnprocessableEntity,
+				"Phí phải nộp là 21.000 đồng, nhưng số đã thu đang ghi là 0 đồng", `name="sure.fee_paid"`, `value="Khách a"`)
 
-	action := regexp.MustCompile(`<form class="do" method="post" action="([^"]+)"`).FindStringSubmatch(asked.Body.String())[1]
-	form := url.Values{
-		"do": {"signed_on_paper"}, "value.signed_by": {"Nguyễn Đức Anh"}, "number.fee_paid": {"20.000"}, "sure.fee_paid": {"0"},
-		"etag": {regexp.MustCompile(`name="etag" value="([^"]+)"`).FindStringSubmatch(asked.Body.String())[1]},
+			form.Set("signature.number.fee_paid", "20.000")
+			form.Set("sure.fee_paid", "0")
+			act.expect(act.post("em", "/reception", form), http.StatusUnprocessableEntity, "đang ghi là 20.000 đồng")
+			list, err := act.in("phuong-hoan-kiem").Cases(t.Context(), view.Query{})
+			act.check(err)
+			if len(list.Cases) != 0 {
+				t.Errorf("the unanswered forms opened %d cases", len(list.Cases))
+			}
+
+			form.Set("sure.fee_paid", "20000")
+			act.expect(act.post("em", "/reception", form), http.StatusSeeOther)
+			act.expect(act.get("em", "/register"), http.StatusOK, "Còn 1.000 đồng phí phải nộp chưa ghi là đã thu")
+		})
 	}
-	act.expect(act.post("em", action, form), http.StatusUnprocessableEntity, "đang ghi là 20.000 đồng")
-	form.Set("sure.fee_paid", "20000")
-	act.submit("em", action, form)
-	act.expect(act.get("em", "/register"), http.StatusOK, "Còn 1.000 đồng phí phải nộp chưa ghi là đã thu")
+}
+
+func TestCounterHandsOverAtOnceIfTheWholeFeeIsPaid(t *testing.T) {
+	act := newEmptyWard(t)
+	form := signedCopyForm("a", "value.signed_by", "Nguyễn Đức Anh", "number.fee_paid", "21.000")
+	form.Set("number.pages", "19")
+	act.expect(act.post("em", "/reception", form), http.StatusSeeOther)
+	act.expect(act.get("em", "/register"), http.StatusOK, "Đã thu 21.000 đồng ngày 01/12/2026")
 }
 
 func TestEditorSaysThatAnotherFeeRemovesTheFormula(t *testing.T) {

@@ -18,6 +18,22 @@ func (c *Case) Queue() view.Queue {
 	return view.Queue(record.QueueOf(c.Machine, c.File))
 }
 
+// FeeOfOpening returns [view.Options.FeeDue] for a command that opens the case, and may be incomplete. It returns "" if
+// the procedure would refuse the command. Nothing is stored.
+func (c *Case) FeeOfOpening(opening decider.Command, now time.Time) string {
+	if c.Machine.Formula(procedure.FeeDue) == nil {
+		return ""
+	}
+
+	opening.Event = journal.EventOpen
+	var decision decider.Decision
+	err := decider.DecideWaiving(c.Machine, c.Calendar(), c.ConfigLog.Timeline, c.File, &opening, now, decider.WaiveNeeds, &decision)
+	if err != nil {
+		return ""
+	}
+	return c.feeToCheck(decision.After())
+}
+
 // PreviewOpening sets doc.ResultDue to the due date that the applicant's receipt would show if the case were opened and
 // accepted now, and completes the computed values of doc's only option. It lets a form show them while it is being
 // filled in, so the command that opens the case may be incomplete. Nothing is stored.

@@ -82,6 +82,13 @@ func (c *Case) markCancelledFee(fields []view.Value) {
 	}
 }
 
+// feeToCheck returns the fee of file with which a form compares the total that is entered as paid; see
+// [view.FormField.FeeDue].
+func (c *Case) feeToCheck(file *casefile.Case) string {
+	isOwed := c.Machine.Formula(procedure.FeeDue) != nil && file.Owed() > 0
+	return textIf(isOwed, c.textsOf(file.Data)[procedure.FeeDue])
+}
+
 // feeHelp returns the help text of the form field that records a payment. c.History must be loaded.
 func (c *Case) feeHelp() string {
 	if c.File.TotalPaid() > 0 {

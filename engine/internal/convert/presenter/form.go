@@ -177,8 +177,7 @@ func (c *Case) formField(asked *decider.Field) view.FormField {
 	// no fee to pay.
 	if field.Name == procedure.FeePaid && c.File.Started() {
 		field.Help = strings.TrimSpace(c.feeHelp() + " " + field.Help)
-		isOwed := c.Machine.Formula(procedure.FeeDue) != nil && c.current().Owed() > 0
-		field.FeeDue = textIf(isOwed, c.textsOf(c.current().Data)[procedure.FeeDue])
+		field.FeeDue = c.feeToCheck(c.current())
 	}
 
 	// The engine treats an empty text as missing, so make validators reject it too. A list of choices already excludes

@@ -158,10 +158,17 @@ func (x executor) optionsResponse(
 
 // addOpeningPreview adds to doc a preview of opening the given case, which has no journal entries yet. Normally it sets
 // doc.ResultDue to the due date that the case would get. If the opening is backdated (Opening.Received), it previews
-// the effects of the backdating instead.
+// the effects of the backdating instead. It sets doc.FeeDue in both situations.
 func (x executor) addOpeningPreview(
 	ctx context.Context, sub *submission, empty *presenter.Case, doc *view.Options,
 ) error {
+	opening, err := sub.prepare(empty.File, empty.Machine, empty.Calendar())
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+	now := directory.AfterLastRecord(empty.ConfigLog, sub.now)
+	doc.FeeDue = empty.FeeOfOpening(*opening, now)
+
 	if sub.opening.Received != "" {
 		option := &doc.Options[0]
 		if !option.Possible {
@@ -170,11 +177,7 @@ func (x executor) addOpeningPreview(
 		return x.addReceiptPreview(ctx, sub, option)
 	}
 
-	opening, err := sub.prepare(empty.File, empty.Machine, empty.Calendar())
-	if err != nil {
-		return errmap.Wrap(err)
-	}
-	empty.PreviewOpening(doc, *opening, directory.AfterLastRecord(empty.ConfigLog, sub.now))
+	empty.PreviewOpening(doc, *opening, now)
 	return nil
 }
 
