@@ -204,6 +204,8 @@ var notInJSON = map[string]string{
 	"CaseDetail.Supervision":      "the entries of history, and findings",
 	"Option.Stays":                "the transitions of the procedure",
 	"Option.Named":                "concerned, in the same response",
+	"Option.IsUnanswered":         "the entries of history since the request",
+	"CaseDetail.Lacks":            "lacks and the documents, in the entries of history",
 
 	"ApplicantNotification.NewsToRing": "topic, sent and rejected",
 }

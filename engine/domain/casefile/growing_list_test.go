@@ -5,7 +5,11 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
+
+func init() { testenv.FixProperties(40) }
 
 // Copies of a list share memory, but must behave like separate slices.
 func TestCopiesOfAGrowingListAreIndependent(t *testing.T) {
