@@ -86,3 +86,25 @@ func TestExcuseDelayFormDefaultsToPeriodThatExcludesOtherUnitsSteps(t *testing.T
 		t.Errorf("the form begins with %v, want %v", got, want)
 	}
 }
+
+func TestRulingOnAStepThatChangedHandsPresetsNoOfficerAndNoPeriod(t *testing.T) {
+	act := newFixture(t)
+	act.load(strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1))
+	number := act.fileCase("Trần Thị Nở")
+	act.transition(number, "binh", engine.Claim)
+	act.check(act.Advance(t.Context(), hoursOn(24)))
+	act.transition(number, "binh", engine.Release)
+	act.transition(number, "an", engine.Claim)
+	act.check(act.Advance(t.Context(), hoursOn(96)))
+
+	link := regexp.MustCompile(`href="([^"]*\?do=rule&[^"]*)#do"`).FindStringSubmatch(act.get("chi", "/cases/"+number).text)
+	if link == nil {
+		t.Fatal("Chi is offered no ruling")
+	}
+	form := act.get("chi", link[1])
+	act.expect(form, http.StatusOK, `name="value.held_by" value="" checked`)
+	act.expectNone(form, `value="2026-11-16T09:00"`, `value="2026-11-20T09:00"`)
+
+	defaults := url.Values{"value.from": {""}, "value.to": {""}, "value.held_by": {""}, "value.reason": {"Giấy số 7"}}
+	act.expect(act.press("chi", form, number, engine.Rule, defaults), http.StatusUnprocessableEntity)
+}

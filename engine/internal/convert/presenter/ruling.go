@@ -152,7 +152,11 @@ func (c *Case) OfferRulings(doc *view.TimeBreakdown, officer string) {
 
 	zone := c.Calendar().Zone()
 	for i, row := range own.Rows {
-		if ruling := proposeRuling(own, row, officer); ruling != nil {
+		switch ruling := proposeRuling(own, row, officer); {
+		case ruling == nil:
+		case changedHands(row): // any default could excuse the wrong person, so the head must state the period
+			doc.Steps[i].Ruling = map[string]string{casefile.RulingHeldBy: ""}
+		default:
 			doc.Steps[i].Ruling = map[string]string{
 				casefile.RulingFrom:   zone.Local(ruling.From).Format(localMinute),
 				casefile.RulingTo:     zone.Local(ruling.To).Format(localMinute),
@@ -160,6 +164,17 @@ func (c *Case) OfferRulings(doc *view.TimeBreakdown, officer string) {
 			}
 		}
 	}
+}
+
+// changedHands reports whether the working time of a step was divided among several officers, or includes an officer's
+// leave, during which the unit was responsible.
+func changedHands(row *attribution.Row) bool {
+	longest := longestAssignee(row)
+	return slices.ContainsFunc(row.Spans, func(span *attribution.Span) bool {
+		officer := span.Unruled.Party.Officer
+		isOthers := span.Unruled.Reason == attribution.Leave || (officer != "" && officer != longest)
+		return span.Time > 0 && isOthers
+	})
 }
 
 // localMinute is the layout of a date and time in a form field.
