@@ -55,7 +55,7 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 		Field:      own.Machine.Sector.In(own.Lang),
 		Unit:       unitTitleOn(own.District, deref(summary.Assignee).Unit, last),
 		Received:   date(own.File.CountsFrom()),
-		Decided:    date(own.History.Decided()),
+		Decided:    date(own.History.ResultDate()),
 		HandedOver: date(own.History.HandedOver()),
 		IsOnline:   (opener == journal.Applicant || opener == journal.Program) && !own.File.CameByTransfer(),
 	}

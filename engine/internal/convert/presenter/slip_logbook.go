@@ -39,7 +39,7 @@ func (c *Case) LogbookRow() view.SlipCase {
 		Applicant:  c.Applicant(),
 		Contact:    address + textIf(address != "" && phone != "", ", ") + phone,
 		ResultBy:   resultBy,
-		Decided:    textIf(!c.History.WasDeclined(), day(c.History.Decided())),
+		Decided:    day(c.History.ResultDate()),
 		HandedOver: day(c.History.HandedOver()),
 	}
 
