@@ -153,9 +153,16 @@ func (h *History) CorrectionsOf(e *Entry) []*Entry {
 
 // CorrectedAt returns when the content of a paper that e issued was last corrected, or zero. Besides
 // [History.CorrectionsOf], an earlier time of receipt counts for a receipt, unless it had been stated before the issue.
-func (h *History) CorrectedAt(e *Entry) (at time.Time) {
-	if corrections := h.CorrectionsOf(e); len(corrections) > 0 {
-		at = corrections[len(corrections)-1].At
+//
+// shows reports whether the paper prints the named field. A correction of other values counts only if it changes the
+// date on a receipt or an apology.
+func (h *History) CorrectedAt(e *Entry, shows func(field string) bool) (at time.Time) {
+	for _, correction := range h.CorrectionsOf(e) {
+		isShown := func(v journal.FieldValue) bool { return shows(v.Name) && !slices.Contains(correction.Unchanged, v.Name) }
+		changesDate := (e.Issues(procedure.Receipt) && correction.changesResultDue()) || h.correctsPromise(correction, e)
+		if correction.Kind != journal.Corrected || changesDate || slices.ContainsFunc(correction.Data, isShown) {
+			at = correction.At
+		}
 	}
 	for _, stated := range h.StatedReceipts() {
 		if cmp.Or(stated.Correction.Request, stated.Seq) > e.Seq && e.Issues(procedure.Receipt) && h.isBackdated(e) {
@@ -163,6 +170,14 @@ func (h *History) CorrectedAt(e *Entry) (at time.Time) {
 		}
 	}
 	return at
+}
+
+// correctsPromise reports whether correction changes the date that e promised, and not that of a later apology.
+func (h *History) correctsPromise(correction, e *Entry) bool {
+	apology := h.last(func(other *Entry) bool {
+		return other.Seq < correction.Seq && other.Kind != journal.Corrected && other.promises()
+	})
+	return correction.promises() && apology != nil && apology.Seq == e.Seq
 }
 
 // changesResultDue reports whether e changes a timer in a way that can affect the date on a receipt. It ignores the

@@ -38,10 +38,6 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	slip = c.newSlip(form, entry.At)
 	slip.Limit = c.limitOf(due)
 	c.addIssuer(&slip, entry)
-	// A reprinted slip shows the current values, so mark it with the date of the last correction since it was issued.
-	if corrected := hist.CorrectedAt(entry); !corrected.IsZero() {
-		slip.Corrected = c.dayOf(corrected)
-	}
 
 	switch kind {
 	case view.SlipReceipt:
@@ -97,7 +93,32 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 			slip.NewDueTitle = cmp.Or(stage, c.tr("prescribed::Result due"))
 		}
 	}
+
+	// A reprinted slip shows the current values, so mark it with the date of the last correction that changed it.
+	shows := func(field string) bool { return c.isPrinted(&slip, kind, field) }
+	if corrected := hist.CorrectedAt(entry, shows); !corrected.IsZero() {
+		slip.Corrected = c.dayOf(corrected)
+	}
 	return slip, true
+}
+
+// isPrinted reports whether slip prints the named field, or would if a correction had not removed its value.
+func (c *Case) isPrinted(slip *view.Slip, kind view.SlipKind, field string) bool {
+	switch field {
+	case c.ApplicantField():
+		return true
+	case procedure.Address, procedure.Phone:
+		return kind == view.SlipReceipt || kind == view.SlipSupplement || kind == view.SlipRefusal
+	case procedure.ResultBy, procedure.FeeDue:
+		return kind == view.SlipReceipt
+	case procedure.ResultNumber:
+		return slip.ResultNumber != ""
+	}
+
+	wasEntered := journal.FindFieldValue(c.History.Entries[0].Data, field) != nil
+	isRemoved := wasEntered && journal.FindFieldValue(c.File.Data, field) == nil
+	isListed := slices.ContainsFunc(slip.Values, func(value view.Value) bool { return value.Name == field })
+	return isListed || (isRemoved && kind != view.SlipNotice)
 }
 
 // dueNow returns the date that now holds in place of the due date on a slip that e issued, or "" if there is none.

@@ -96,3 +96,24 @@ func TestTimeWithAWrongResultIsNotBlamedOnTheApplicant(t *testing.T) {
 		t.Errorf("the chart has %+v", segments)
 	}
 }
+
+func TestPaperIsMarkedAsCorrectedOnlyIfItsContentChanged(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.birth()
+	p.do(number, "nga", "apologise", input{"promised": "2026-03-05", "reason": "The register was locked"})
+	p.do(number, "nga", "submit", input{"personal_number": "001226000001"})
+
+	const marked, unmarked = "Bản in lại", "!Bản in lại"
+	for _, c := range []struct{ field, value, receipt, apology string }{
+		{"personal_number", "001226000002", unmarked, unmarked},
+		{"phone", "tam@home.example", marked, unmarked},
+		{"child_name", "Âu Văn An", marked, marked},
+	} {
+		p.do(number, "gam", engine.Correct, input{c.field: c.value, "reason": "Mistyped"})
+		if pending := p.show(number).Pending; pending != nil {
+			p.do(number, pending.Confirmers[0].ID, engine.Confirm, nil)
+		}
+		says(t, p.paper(number, "receipt"), c.receipt)
+		says(t, p.paper(number, "apology"), c.apology)
+	}
+}
