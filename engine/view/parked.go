@@ -16,7 +16,7 @@ type Parked struct {
 	Attempts int       `json:"attempts"` // how many deliveries have failed
 	Since    time.Time `json:"since"`    // when the first delivery failed
 	// NextTry is when the entry will be retried. It is in the past if the retry is already due, and omitted for a dead
-	// letter.
+	// letter and for a webhook that is stopped or suspended.
 	NextTry time.Time `json:"next_try,omitzero"`
 	Error   string    `json:"error"` // the last error message, truncated to 300 bytes
 }

@@ -139,6 +139,9 @@ func TestGoneStopsWebhookWithAlertUntilItIsRetriedOrChanged(t *testing.T) {
 			if wait(c, time.Second); !listed(c).IsStopped || !isAlertDue(c, "delivery") {
 				t.Fatalf("the webhook is %+v, want it stopped with an alert at once", listed(c))
 			}
+			if next := listed(c).Failure.NextTry; !next.IsZero() {
+				t.Errorf("the next try is at %v, want none", next)
+			}
 
 			c = postingCity(t, c.Store, r) // another process knows that it has stopped
 			c.OpenNow()
