@@ -221,7 +221,7 @@ func TestApprovingRestoredBackupSendsOneStatusEmailToApplicantOfEachOpenCase(t *
 	c.OpenWithContact("")
 	c.Act(ended, "withdraw", "an")
 	c.Act(signed, "pass", "an")
-	c.expect(20*time.Minute, "")
+	c.expect(20*time.Minute, "applicant:result")
 	copied := c.MustBackUp(backup.Options{}).Store
 	c.Act(signed, "sign", "chi")
 	c.expect(10*time.Minute, "applicant:result")

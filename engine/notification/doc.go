@@ -39,8 +39,8 @@
 // are unsent, only the latest. There are three special cases:
 //
 //   - When the applicant's address is corrected, the current status is sent to the new address.
-//   - When a case is withdrawn or voided, or its result is collected, the applicant is notified only if an earlier
-//     message said something else.
+//   - When a case is voided, or the applicant withdraws it online or collects its result, the applicant is notified only
+//     if an earlier message said something else.
 //   - When an administrator approves a restored database, the status of each open case is sent once.
 //
 // If no message can reach an applicant, the front desk must ring instead. [Client.Calls] lists whom, and

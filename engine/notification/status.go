@@ -125,10 +125,16 @@ func isDateReliable(progress *presenter.Progress) bool {
 	return !progress.IsLate && !progress.IsWaiting
 }
 
-// isNotWorthTelling reports whether the case was voided or withdrawn, or ended with the collection of its result. Such
-// an ending requires nothing of the applicant, so it is worth a message only if an earlier message has to be updated.
+// isNotWorthTelling reports whether the case was voided, was withdrawn online by the applicant, or ended with
+// the collection of its result. Such an ending requires nothing of the applicant, so it is worth a message only if an
+// earlier message has to be updated.
+//
+// A withdrawal that an officer recorded is told to an applicant who left an address, so that they can object.
 func (s status) isNotWorthTelling(d *presenter.Case) bool {
-	return s.Ending == voided || d.File.Outcome == procedure.Withdrawn || s.isCollected(d)
+	if d.File.Outcome == procedure.Withdrawn && s.Ending != voided {
+		return contactOf(d.File) == "" || d.History.Ending().Actor == journal.Applicant
+	}
+	return s.Ending == voided || s.isCollected(d)
 }
 
 // isCollected reports whether a case ended because the applicant collected its result. It returns false if the case
@@ -212,8 +218,8 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 	// What the applicant was last told counts only if it was sent to their current address.
 	notified := i.Status
 	if i.Topic == "" || !isSameContact(presented, i.Contact) {
-		// No message was sent to this address, so there is none to correct. Stay silent if the case was voided or
-		// withdrawn, or its result was collected, because the applicant has nothing more to do.
+		// No message was sent to this address, so there is none to correct. Stay silent about an ending that
+		// requires nothing of the applicant.
 		if current.isNotWorthTelling(presented) {
 			return difference{}
 		}

@@ -139,3 +139,13 @@ func TestLogbookNotesAWithdrawnResultAndCallsOnlyAPromisedDatePromised(t *testin
 	p.do(number, "ron", "apologise", input{"promised": "2026-03-18", "reason": "It must be printed again"})
 	says(t, p.page(hoanKiem, "gam", logbook), "05/03/2026 Hẹn lại: 18/03/2026")
 }
+
+func TestApplicantIsToldOfAWithdrawalThatTheDeskRecorded(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.accepted("household-business")
+	p.do(number, "gam", "withdraw", nil)
+	p.at("02/03 09:30")
+
+	says(t, p.lastMessage().Subject, number, "rút")
+	says(t, p.lastMessage().Text, "Nếu ông, bà không đề nghị việc này")
+}
