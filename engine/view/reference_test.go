@@ -158,6 +158,7 @@ func TestReferenceDocsListEveryFindingTypeWithItsMessageArguments(t *testing.T) 
 var notInJSON = map[string]string{
 	"Case.EarliestDueText":     "earliest_due, earliest_due_of and earliest_due_is_provisional",
 	"Case.DueRows":             "result, step, wait and timers",
+	"Case.DueTitle":            "the title of the timer, in timers",
 	"Case.ResultDueText":       "result",
 	"CaseDetail.Dues":          "the response of Client.Deadlines",
 	"CaseDetail.Timeline":      "it is a drawing of history, timers, children and findings",

@@ -158,7 +158,9 @@ func (h *History) CorrectionsOf(e *Entry) []*Entry {
 // date on a receipt or an apology.
 func (h *History) CorrectedAt(e *Entry, shows func(field string) bool) (at time.Time) {
 	for _, correction := range h.CorrectionsOf(e) {
-		isShown := func(v journal.FieldValue) bool { return shows(v.Name) && !slices.Contains(correction.Unchanged, v.Name) }
+		isShown := func(v journal.FieldValue) bool {
+			return shows(v.Name) && !slices.Contains(correction.Unchanged, v.Name)
+		}
 		changesDate := (e.Issues(procedure.Receipt) && correction.changesResultDue()) || h.correctsPromise(correction, e)
 		if correction.Kind != journal.Corrected || changesDate || slices.ContainsFunc(correction.Data, isShown) {
 			at = correction.At

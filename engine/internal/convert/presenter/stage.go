@@ -32,3 +32,6 @@ func (c *Case) stageOf(file *casefile.Case) string {
 	}
 	return c.Machine.Timer(timer.Name).Title.In(c.Lang)
 }
+
+// runningStage is [Case.stageOf] for the case as it is now. It returns "" once the limit has stopped.
+func (c *Case) runningStage() string { return textIf(c.File.ResultTimer() != nil, c.stageOf(c.File)) }
