@@ -50,8 +50,8 @@ func shorten(s string, n int) string {
 		return s
 	}
 	s = string(letters[:n-1])
-	if i := strings.LastIndexByte(s, ' '); i > 0 {
-		s = s[:i]
+	if words, _, ok := strings.CutLast(s, " "); ok && words != "" {
+		s = words
 	}
 	return strings.TrimRight(s, ",;:-") + "…"
 }

@@ -86,7 +86,7 @@ func (o *overview) findOrReuse(ctx context.Context, district string, s *survey) 
 		return found, err
 	}
 
-	shared := sharedCache[patternsKey, cachedPatterns](o.call, maxCachedPatterns)
+	shared := o.call.sharedCache[patternsKey, cachedPatterns](maxCachedPatterns)
 	key := patternsKey{district, o.doc.Period}
 	ends, err := o.logEnds(ctx, district)
 	if err != nil {

@@ -55,7 +55,7 @@ type caseVersion struct{ seq, micros, configLog int64 }
 
 // sharedCache returns the engine's size-limited cache with the given types. Call it before reading the values to cache,
 // so that those which were read before a restore end up in a discarded cache.
-func sharedCache[K comparable, V any](c *call, capacity int) *cache.Recent[K, V] {
+func (c *call) sharedCache[K comparable, V any](capacity int) *cache.Recent[K, V] {
 	holder := cache.Shared[struct{}, *cache.Recent[K, V]](&c.Today.Node.Caches)
 	return holder.GetOrPut(struct{}{}, cache.NewRecent[K, V](capacity))
 }

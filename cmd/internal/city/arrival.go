@@ -37,7 +37,7 @@ func (c *City) scheduleArrivals(d *district) {
 			if at, script, ok := c.drawScript(); ok {
 				c.scheduleArrival(at, midnight, script)
 			} else {
-				c.scheduleArrival(pick(c, sites), midnight, routine)
+				c.scheduleArrival(c.pick(sites), midnight, routine)
 			}
 		}
 	}
@@ -70,7 +70,7 @@ func (c *City) drawScript() (at site, script func(*process), ok bool) {
 	if len(places) == 0 {
 		return site{}, nil, false
 	}
-	return pick(c, places), c.scriptFor(k), true
+	return c.pick(places), c.scriptFor(k), true
 }
 
 // scheduleArrival schedules one application at a random time of day. The day is given by its first instant. The script
@@ -93,7 +93,7 @@ func (c *City) scheduleArrival(at site, midnight time.Time, script func(*process
 		if err != nil {
 			return // the day is outside the calendar
 		}
-		officer := pick(c, desks)
+		officer := c.pick(desks)
 		c.schedule(hour.Add(seconds), func() { c.openCase(at, officer, application{applicant: c.newApplicant()}, script) })
 	}
 }

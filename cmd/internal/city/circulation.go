@@ -319,7 +319,7 @@ func (p *process) findPeers(n int) (units []string) {
 		}
 		return len(units) >= n
 	})
-	shuffle(p.city, units)
+	p.city.shuffle(units)
 	return units
 }
 

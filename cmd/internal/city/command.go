@@ -215,12 +215,12 @@ func (c *City) fillCommand(cmd *engine.Command, at site, trans *procedure.Transi
 	next := at.State(nextState)
 	// Name a unit only sometimes. If the engine insists on one, [City.repair] adds it after the refusal.
 	if units := at.unitsOf(next.Owner); len(units) > 1 && c.chance(30) {
-		cmd.Input[engine.KeyUnit] = pick(c, units)
+		cmd.Input[engine.KeyUnit] = c.pick(units)
 	}
 	for _, child := range next.Opens {
 		// child.At is the role that handles the child case. Pick a unit if several have that role.
 		if units := at.unitsOf(child.At); len(units) > 1 {
-			cmd.Input[engine.UnitKey(child.Name)] = pick(c, units)
+			cmd.Input[engine.UnitKey(child.Name)] = c.pick(units)
 		}
 	}
 }
@@ -232,7 +232,7 @@ func (c *City) addInput(cmd *engine.Command, at site, name string) {
 	switch f := at.Field(name); {
 	case name == procedure.NeedLacks:
 		if len(at.Documents) > 0 {
-			lacking := pick(c, at.Documents).Name
+			lacking := c.pick(at.Documents).Name
 			if c.Live && !slices.ContainsFunc(at.Open.Needs, func(n procedure.Need) bool { return n.Name == lacking }) {
 				// In a demo, do not ask the applicant for a document that is not part of the application, because it
 				// may be one that the office writes. Use the procedure's first document instead.
@@ -241,7 +241,7 @@ func (c *City) addInput(cmd *engine.Command, at site, name string) {
 			cmd.Input[name] = lacking
 		}
 	case name == procedure.NeedReason:
-		cmd.Input[name] = pick(c, reasons).In(c.Lang)
+		cmd.Input[name] = c.pick(reasons).In(c.Lang)
 	case f != nil && f.Computed == "":
 		cmd.Input[name] = c.randomValue(f, at.district)
 	case at.Document(name) != nil:
@@ -294,7 +294,7 @@ func (c *City) repair(cmd *engine.Command, at site, trans *procedure.Transition,
 		// If the command names no unit yet, choose among the units that the refusal lists. The list is empty if, for
 		// example, the command names a unit that is not needed.
 		if cmd.Input[engine.KeyUnit] == nil && len(refusal.Names) > 0 {
-			cmd.Input[engine.KeyUnit] = pick(c, refusal.Names)
+			cmd.Input[engine.KeyUnit] = c.pick(refusal.Names)
 			return true
 		}
 

@@ -45,7 +45,7 @@ func (m commune) scheduleArrivals(d *district) {
 			if c.chance(m.absence) {
 				script = func(p *process) { p.tryScript(waitForChair) }
 			}
-			c.scheduleArrival(pick(c, sites), midnight, script)
+			c.scheduleArrival(c.pick(sites), midnight, script)
 		}
 	}
 }

@@ -76,7 +76,7 @@ func (d disruption) schedule(w *workload) {
 // weeks while easier cases overtake it, which the engine reports as misconduct.
 func (c *City) drawNeglect(isHard bool) func(*process) {
 	candidates := slices.DeleteFunc(slices.Clone(stagnationScenarios), func(k scenario) bool { return k.feasible != nil })
-	k := pick(c, candidates)
+	k := c.pick(candidates)
 	switch chance := c.between(1, 100); {
 	case chance <= c.Rate:
 		return c.scriptFor(casting{&k, false})

@@ -220,7 +220,7 @@ func (c *City) grantLeave(d *district) {
 		return
 	}
 
-	leave := pick(c, candidates)
+	leave := c.pick(candidates)
 	leave.From = d.cal.DateOf(c.now) + 1
 	leave.To = leave.From + calendar.Date(c.between(1, 12))
 
@@ -295,7 +295,7 @@ func (c *City) replaceOfficer(d *district) {
 		return // the district has hired them all
 	}
 	newcomer := &newcomers[i]
-	leaver := pick(c, candidates)
+	leaver := c.pick(candidates)
 
 	// The file lists an officer either with roles only, or with a name and a login. Match the space or brace before the
 	// ID too, so that a longer ID with the same ending is left alone.

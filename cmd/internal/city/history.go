@@ -47,7 +47,7 @@ func (d *district) scheduleHistory() {
 		}
 
 		for i := range c.between(4, 6) {
-			at := site{d, c.models[pick(c, everydayProcedures)]}
+			at := site{d, c.models[c.pick(everydayProcedures)]}
 			script := routine
 			if at.Field(procedure.SignedBy) != nil && i%2 == 0 {
 				script = func(p *process) { p.tryScript(certifyAtDesk) }

@@ -94,7 +94,7 @@ func (p *process) requestableDocuments() (documents []string) {
 		}
 	}
 	p.require(len(documents) > 1)
-	shuffle(p.city, documents)
+	p.city.shuffle(documents)
 	return documents
 }
 

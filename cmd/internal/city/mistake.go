@@ -153,7 +153,7 @@ func voidHonestly(p *process) {
 		// Pick a procedure for the replacement case from the suitable ones in this district. It may happen to be the
 		// same procedure.
 		sites := c.feasibleSites(&scenario{feasible: hasLongTimers})
-		rightSite = pick(c, slices.DeleteFunc(sites, func(at site) bool { return at.district != p.district }))
+		rightSite = c.pick(slices.DeleteFunc(sites, func(at site) bool { return at.district != p.district }))
 	} else {
 		p.workUntilLeft(45)
 		script = catchUpOnVoided
@@ -282,7 +282,7 @@ func (at site) desks() (units []string) {
 func (p *process) correctionBy(event string, values map[string]any) engine.Command {
 	desk := p.receptionists()
 	p.require(len(desk) > 0)
-	cmd := p.command(event, pick(p.city, desk))
+	cmd := p.command(event, p.city.pick(desk))
 	cmd.Input = p.city.inLanguage(values)
 	return cmd
 }

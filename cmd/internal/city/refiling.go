@@ -31,7 +31,7 @@ func (p *process) scheduleApplication(at site, d delay, f application, script fu
 	p.require(err == nil)
 	actor := engine.ActorApplicant
 	if !p.online || !slices.Contains(at.Open.By, procedure.ByApplicant) {
-		actor = pick(c, at.receptionists())
+		actor = c.pick(at.receptionists())
 	}
 	c.schedule(when, func() { c.openCase(at, actor, f, func(p *process) { p.tryScript(script) }) })
 }

@@ -210,7 +210,7 @@ func (p *process) replaceAbsentOfficer() bool {
 
 	switch {
 	case len(colleagues) > 0:
-		p.assignedOfficer = pick(p.city, colleagues)
+		p.assignedOfficer = p.city.pick(colleagues)
 	case p.isAvailable(head): // no colleague in the role is present
 		p.assignedOfficer = head
 	default:
@@ -228,7 +228,7 @@ func (p *process) replaceAbsentOfficer() bool {
 // returns "" if no available officer may make any transition.
 func (p *process) chooseOfficer() string {
 	officers := p.availableOfficers(p.latest.Assignee.Unit, p.latest.Assignee.Role)
-	shuffle(p.city, officers)
+	p.city.shuffle(officers)
 	// If the case has come back, try its previous officer first. The duplicate in the list is harmless.
 	if previous := p.lastAssignee[p.visitKey()]; slices.Contains(officers, previous) {
 		officers = append([]string{previous}, officers...)
@@ -303,7 +303,7 @@ func (p *process) actor() (actor, onBehalfOf string) {
 		// The applicant comes in person, and an officer enters the command for them.
 		if officers := p.availableOfficers(assignee.Unit, assignee.Role); len(officers) > 0 {
 			// A command can be on behalf of only one person, so name the applicant even if the actor is a substitute.
-			actor, _ = p.actorFor(pick(p.city, officers), p.city.now)
+			actor, _ = p.actorFor(p.city.pick(officers), p.city.now)
 			return actor, engine.ActorApplicant
 		}
 	}
@@ -350,12 +350,12 @@ func (p *process) tryIntervention() bool {
 	if len(roles) == 0 { // only the assignee or the parent case can make a transition in this state
 		return false
 	}
-	actors := p.actorsIn(pick(p.city, roles))
+	actors := p.actorsIn(p.city.pick(roles))
 	if len(actors) == 0 { // nobody in that role is available
 		return false
 	}
 	// A substitute intervenes in their own name, and so may make only the transitions of their own roles.
-	actor, _ := p.actorFor(pick(p.city, actors), p.city.now)
+	actor, _ := p.actorFor(p.city.pick(actors), p.city.now)
 
 	options := p.allowed(actor, "")
 	i := p.chooseTransition(options, actor == engine.ActorApplicant)

@@ -70,7 +70,7 @@ func (c *City) refillDeck() {
 			c.deck = append(c.deck, k, k)
 		}
 	}
-	shuffle(c, c.deck)
+	c.shuffle(c.deck)
 }
 
 // sitesToDraw returns the sites where a scenario can be played. It caches the result of [City.feasibleSites], so the

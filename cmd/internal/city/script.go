@@ -176,10 +176,10 @@ func isOfficial(role string) bool { return role != procedure.ByApplicant }
 func (p *process) forward(to string) {
 	officer := p.latest.Assignee.Officer
 	if officer == "" {
-		officer = pick(p.city, p.actorsIn(procedure.ByAssignee))
+		officer = p.city.pick(p.actorsIn(procedure.ByAssignee))
 	}
 	cmd := p.command(engine.Forward, officer)
-	cmd.Input = map[string]any{engine.KeyUnit: to, engine.KeyReason: pick(p.city, reasons).In(p.city.Lang)}
+	cmd.Input = map[string]any{engine.KeyUnit: to, engine.KeyReason: p.city.pick(reasons).In(p.city.Lang)}
 	p.require(p.do(cmd))
 }
 

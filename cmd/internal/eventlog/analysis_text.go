@@ -141,7 +141,7 @@ func (t *figuresPrinter) repetition() {
 	for _, x := range f.ImmediateSelfLoop {
 		loops[x.Activity] = x.Cases
 	}
-	printTop(t, f.RepeatedActivity, func(x ActivityCases) {
+	t.printTop(f.RepeatedActivity, func(x ActivityCases) {
 		t.Line("  %6d  %s%s", x.Cases, x.Activity,
 			textIf(loops[x.Activity] > 0, t.Tr(" (repeated immediately in %d {case|cases})", loops[x.Activity])))
 	})
@@ -155,7 +155,7 @@ func textIf(holds bool, text string) string {
 }
 
 // printTop calls printItem for the first t.Top items of the list. If there are more, it prints how many were left out.
-func printTop[T any](t *figuresPrinter, list []T, printItem func(T)) {
+func (t *figuresPrinter) printTop[T any](list []T, printItem func(T)) {
 	for i, item := range list {
 		if i == t.Top {
 			t.Line("%s", t.Tr("          … %d more; --top N shows more", len(list)-i))
@@ -196,13 +196,13 @@ func (t *figuresPrinter) perspective(heading string, stats *Perspective) {
 		t.Tr("%d {time|times}", stats.Returns))
 	t.Line("  %s: %s, %s, %d %s", t.Tr("Ping-pong (A-B-A)"), casesWithShare(stats.PingPongCases),
 		t.Tr("%d {time|times}", stats.Windows), stats.Disjoint, t.Tr("without overlap"))
-	printTop(t, stats.PingPongPairs, func(pair PingPongPair) {
+	t.printTop(stats.PingPongPairs, func(pair PingPongPair) {
 		t.Line("  %6d  %s ⇄ %s", pair.Count, t.name(pair.A), t.name(pair.B))
 	})
 	t.histogram(t.Tr("longest ping-pong (A-B-A-B) in each case, counted in visits to a unit"), stats.Longest)
 
 	t.Line("  %s: %d", t.Tr("Handovers by pair of units (from → to)"), len(stats.Pairs))
-	printTop(t, stats.Pairs, func(pair HandoverPair) {
+	t.printTop(stats.Pairs, func(pair HandoverPair) {
 		share := t.Percent(int64(pair.Count), int64(stats.Handovers))
 		t.Line("  %6d %7s  %s → %s", pair.Count, share, t.name(pair.From), t.name(pair.To))
 	})

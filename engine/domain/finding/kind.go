@@ -34,7 +34,7 @@ var detectorKinds = []kind{
 	{name: "overdue", family: Delay, usesBreakdown: true, build: func(*params) any { return overdue{} }},
 	// An "overdue" finding can absorb an "idle" finding, which therefore depends on the breakdown too.
 	{name: "idle", family: Delay, usesBreakdown: true, build: func(p *params) any {
-		return idle{p.limit("after"), optional(p, "urgent", p.limit)}
+		return idle{p.limit("after"), p.optional("urgent", p.limit)}
 	}},
 
 	{name: "improper-supplement", family: Applicants, build: func(p *params) any {
@@ -237,7 +237,7 @@ func (p *params) isGiven(name string) bool {
 
 // optional returns read(name) if the named parameter is present. Otherwise it returns the zero value, and records no
 // error.
-func optional[T any](p *params, name string, read func(name string) T) (value T) {
+func (p *params) optional[T any](name string, read func(name string) T) (value T) {
 	if p.isGiven(name) {
 		return read(name)
 	}

@@ -48,15 +48,15 @@ func (c *codec) reader() *canonical.Reader { return &c.r[c.depth] }
 // str writes *v as the field with the given tag or, if c is decoding, reads that field into *v. An empty string is
 // omitted from the encoding.
 //
-// The work is done by strOf, so that str is small enough to be inlined. The functions num, instant and begin have
+// The work is done by strOf, so that str is small enough to be inlined. The methods num, instant and begin have
 // similar helpers for the same reason.
-func str[T ~string](c *codec, tag uint64, v *T) {
+func (c *codec) str[T ~string](tag uint64, v *T) {
 	if c.next == tag || *v != "" {
-		strOf(c, tag, v)
+		c.strOf(tag, v)
 	}
 }
 
-func strOf[T ~string](c *codec, tag uint64, v *T) {
+func (c *codec) strOf[T ~string](tag uint64, v *T) {
 	if !c.isReading {
 		c.w.Item(tag, string(*v))
 		return
@@ -66,7 +66,7 @@ func strOf[T ~string](c *codec, tag uint64, v *T) {
 }
 
 // strs writes *list or, if c is decoding, reads into *list. Each string is a separate field with the same tag.
-func strs[T ~string](c *codec, tag uint64, list *[]T) {
+func (c *codec) strs[T ~string](tag uint64, list *[]T) {
 	for i := range *list { // the list is empty when reading
 		c.w.Item(tag, string((*list)[i]))
 	}
@@ -97,13 +97,13 @@ func officerIDsOf(c *codec, tag uint64, ids *[]string) {
 
 // num writes *v as the field with the given tag or, if c is decoding, reads that field into *v. The number must not be
 // negative. Zero is omitted from the encoding.
-func num[T ~int | ~int64 | ~uint64](c *codec, tag uint64, v *T) {
+func (c *codec) num[T ~int | ~int64 | ~uint64](tag uint64, v *T) {
 	if c.next == tag || *v != 0 {
-		numOf(c, tag, v)
+		c.numOf(tag, v)
 	}
 }
 
-func numOf[T ~int | ~int64 | ~uint64](c *codec, tag uint64, v *T) {
+func (c *codec) numOf[T ~int | ~int64 | ~uint64](tag uint64, v *T) {
 	if !c.isReading {
 		c.w.Uint(tag, uint64(*v))
 		return
@@ -121,7 +121,7 @@ func (c *codec) nums(tag uint64, list *[]int64) {
 
 	for c.next == tag { // never true when writing
 		var n int64
-		numOf(c, tag, &n)
+		c.numOf(tag, &n)
 		*list = append(*list, n)
 	}
 }
@@ -216,11 +216,11 @@ func (c *codec) endOptional() {
 // each drives a loop that encodes or decodes a list of structs. It opens the nested group of fields for element i, and
 // returns false if there is no such element. When decoding, it first appends a zero element to *list. Use it like this:
 //
-//	for i := 0; each(c, tag, &list, i); i++ {
-//		str(c, 1, &list[i].Name)
+//	for i := 0; c.each(tag, &list, i); i++ {
+//		c.str(1, &list[i].Name)
 //		c.end()
 //	}
-func each[T any](c *codec, tag uint64, list *[]T, i int) bool {
+func (c *codec) each[T any](tag uint64, list *[]T, i int) bool {
 	if !c.isReading {
 		return i < len(*list) && c.begin(tag)
 	}

@@ -8,27 +8,27 @@ func (c *codec) opening(field **Opening) {
 	}
 	opening := *field
 
-	str(c, 1, &opening.Case)
-	str(c, 2, &opening.District)
-	str(c, 3, &opening.Procedure)
-	num(c, 4, &opening.Version)
-	str(c, 5, &opening.RulesHash)
-	str(c, 6, &opening.TextsHash)
+	c.str(1, &opening.Case)
+	c.str(2, &opening.District)
+	c.str(3, &opening.Procedure)
+	c.num(4, &opening.Version)
+	c.str(5, &opening.RulesHash)
+	c.str(6, &opening.TextsHash)
 
 	hash(c, 7, &opening.Applicant)
-	str(c, 8, &opening.Parent.Case)
-	str(c, 9, &opening.Parent.District)
-	str(c, 10, &opening.Follows)
+	c.str(8, &opening.Parent.Case)
+	c.str(9, &opening.Parent.District)
+	c.str(10, &opening.Follows)
 	c.predecessor(12, &opening.Predecessor) // tag 11 is retired
-	str(c, 13, &opening.Key)
-	str(c, 18, &opening.AskedUnit)
-	str(c, 19, &opening.AtDesk)
+	c.str(13, &opening.Key)
+	c.str(18, &opening.AskedUnit)
+	c.str(19, &opening.AtDesk)
 	officerIDs(c, 20, &opening.Askers)
 	c.limit(21, &opening.Limit)
-	strs(c, 22, &opening.Lacks)
+	c.strs(22, &opening.Lacks)
 	c.balance(23, &opening.Balance)
 	c.origin(24, &opening.Origin)
-	strs(c, 25, &opening.Similar)
+	c.strs(25, &opening.Similar)
 	officerIDs(c, 26, &opening.Excluded)
 }
 
@@ -38,11 +38,11 @@ func (c *codec) origin(tag uint64, origin *Origin) {
 		return
 	}
 
-	str(c, 1, &origin.Case)
-	str(c, 2, &origin.District)
-	str(c, 3, &origin.Number)
-	str(c, 4, &origin.Key)
-	str(c, 5, &origin.Service)
+	c.str(1, &origin.Case)
+	c.str(2, &origin.District)
+	c.str(3, &origin.Number)
+	c.str(4, &origin.Key)
+	c.str(5, &origin.Service)
 	c.boolean(6, &origin.WasLate)
 	c.instant(7, &origin.Received)
 	c.boolean(8, &origin.HadOriginalDue)
@@ -56,69 +56,69 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 	}
 
 	c.instant(2, &pred.FirstOpened) // tag 1 is retired
-	num(c, 3, &pred.Seq)
-	str(c, 4, &pred.Unit)
-	str(c, 5, &pred.Officer)
-	str(c, 6, &pred.Outcome)
+	c.num(3, &pred.Seq)
+	c.str(4, &pred.Unit)
+	c.str(5, &pred.Officer)
+	c.str(6, &pred.Outcome)
 	c.instant(7, &pred.Ended)
 
 	c.instant(8, &pred.Since)
 	c.instant(9, &pred.Due)
 	c.instant(10, &pred.ReceivedAt)
 	officerIDs(c, 11, &pred.Excluded)
-	str(c, 12, &pred.Timer)
-	str(c, 13, &pred.EndedBy)
+	c.str(12, &pred.Timer)
+	c.str(13, &pred.EndedBy)
 	c.instant(14, &pred.Stated)
 
-	for i := 0; each(c, 15, &pred.Timers, i); i++ {
+	for i := 0; c.each(15, &pred.Timers, i); i++ {
 		c.timer(&pred.Timers[i])
 		c.end()
 	}
 	c.tallies(16, &pred.Stops)
-	str(c, 19, &pred.District) // tags 17 and 18 are retired
-	for i := 0; each(c, 20, &pred.Objections, i); i++ {
+	c.str(19, &pred.District) // tags 17 and 18 are retired
+	for i := 0; c.each(20, &pred.Objections, i); i++ {
 		objection := &pred.Objections[i]
-		str(c, 1, &objection.Name)
-		str(c, 2, &objection.District)
-		str(c, 3, &objection.Unit)
+		c.str(1, &objection.Name)
+		c.str(2, &objection.District)
+		c.str(3, &objection.Unit)
 		c.instant(4, &objection.At)
-		str(c, 5, &objection.ID)
+		c.str(5, &objection.ID)
 		c.end()
 	}
-	for i := 0; each(c, 21, &pred.Visits, i); i++ {
+	for i := 0; c.each(21, &pred.Visits, i); i++ {
 		c.visit(&pred.Visits[i])
 		c.end()
 	}
-	for i := 0; each(c, 22, &pred.EarlierCases, i); i++ {
+	for i := 0; c.each(22, &pred.EarlierCases, i); i++ {
 		c.earlierCase(&pred.EarlierCases[i])
 		c.end()
 	}
-	for i := 0; each(c, 30, &pred.OriginalDues, i); i++ {
+	for i := 0; c.each(30, &pred.OriginalDues, i); i++ {
 		c.originalDue(&pred.OriginalDues[i])
 		c.end()
 	}
-	num(c, 31, &pred.Paid)
+	c.num(31, &pred.Paid)
 	c.endOptional()
 }
 
 func (c *codec) tallies(tag uint64, list *[]Tally) {
-	for i := 0; each(c, tag, list, i); i++ {
-		str(c, 1, &(*list)[i].Name)
-		num(c, 2, &(*list)[i].N)
+	for i := 0; c.each(tag, list, i); i++ {
+		c.str(1, &(*list)[i].Name)
+		c.num(2, &(*list)[i].N)
 		c.end()
 	}
 }
 
 func (c *codec) earlierCase(earlier *EarlierCase) {
-	str(c, 1, &earlier.Case)
-	str(c, 2, &earlier.District)
-	str(c, 3, &earlier.Number)
-	str(c, 4, &earlier.Outcome)
+	c.str(1, &earlier.Case)
+	c.str(2, &earlier.District)
+	c.str(3, &earlier.Number)
+	c.str(4, &earlier.Outcome)
 	c.instant(5, &earlier.Ended)
-	str(c, 6, &earlier.EndedBy)
+	c.str(6, &earlier.EndedBy)
 
-	str(c, 7, &earlier.Unit)
-	str(c, 8, &earlier.Officer)
+	c.str(7, &earlier.Unit)
+	c.str(8, &earlier.Officer)
 	c.instant(9, &earlier.Since)
 	c.instant(10, &earlier.Due)
 	c.boolean(11, &earlier.IsRenewed)
@@ -128,18 +128,18 @@ func (c *codec) earlierCase(earlier *EarlierCase) {
 }
 
 func (c *codec) originalDue(original *OriginalDue) {
-	str(c, 1, &original.Timer)
+	c.str(1, &original.Timer)
 	c.instant(2, &original.Due)
-	for i := 0; each(c, 3, &original.Postponements, i); i++ {
+	for i := 0; c.each(3, &original.Postponements, i); i++ {
 		postponement := &original.Postponements[i]
-		num(c, 1, &postponement.Entry)
+		c.num(1, &postponement.Entry)
 		c.instant(2, &postponement.To)
-		str(c, 3, &postponement.AttestedBy)
+		c.str(3, &postponement.AttestedBy)
 		c.instant(4, &postponement.WaitDue)
 		c.instant(5, &postponement.WaitEnded)
 		c.end()
 	}
-	str(c, 4, &original.NextAttester)
+	c.str(4, &original.NextAttester)
 }
 
 // EncodeOrigin returns the canonical encoding of origin. An audit compares the encodings to check that a recorded

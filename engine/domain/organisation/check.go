@@ -37,7 +37,7 @@ func (f *File) Check() []Diagnostic {
 	check.checkCode(f.Code)
 	check.checkClasses(f.Classes)
 
-	checkNames(&check, "units.", f.Units, func(u *Unit) string { return u.ID })
+	check.checkNames("units.", f.Units, func(u *Unit) string { return u.ID })
 	for i := range f.Units {
 		check.checkUnit(&f.Units[i])
 	}
@@ -90,7 +90,7 @@ func (c *checker) checkAllLeave(f *File) {
 }
 
 func (c *checker) checkProcedures(procedures []Procedure) {
-	checkNames(c, "procedures.", procedures, func(p *Procedure) string { return p.Name })
+	c.checkNames("procedures.", procedures, func(p *Procedure) string { return p.Name })
 
 	for _, proc := range procedures {
 		path := "procedures." + proc.Name
@@ -104,7 +104,7 @@ func (c *checker) checkProcedures(procedures []Procedure) {
 // checkNames reports an error for each element of list whose name is empty, is a duplicate, or contains a slash, a
 // colon or a space. Those characters are separators in the keys under which the elements are stored. The path of each
 // error is prefix followed by the name.
-func checkNames[T any](c *checker, prefix string, list []T, name func(*T) string) {
+func (c *checker) checkNames[T any](prefix string, list []T, name func(*T) string) {
 	seen := map[string]bool{}
 	for i := range list {
 		n := name(&list[i])
@@ -303,7 +303,7 @@ func (l *Leave) overlaps(other *Leave) bool {
 // Role names must be valid and unique, and the units must be declared in the file. Units of other districts, written
 // "district:unit", are not checked.
 func (c *checker) checkBindings(prefix string, list []Binding) {
-	checkNames(c, prefix, list, func(b *Binding) string { return b.Role })
+	c.checkNames(prefix, list, func(b *Binding) string { return b.Role })
 	for _, b := range list {
 		for _, unit := range b.Units {
 			if !strings.Contains(unit, ":") && c.units[unit] == nil {

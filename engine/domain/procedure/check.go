@@ -65,7 +65,7 @@ func (c *compiler) checkHeader() {
 		c.addError("C04", "version", "version", wantCount)
 	}
 	if def.Level != "" { // the key is optional
-		checkOneOf(c, "level", def.Level, []string{"commune", "ministry", "province"})
+		c.checkOneOf("level", def.Level, []string{"commune", "ministry", "province"})
 	}
 	c.checkTitle("title", def.Title)
 
@@ -120,7 +120,7 @@ func (c *compiler) checkResultOf(path string, names []string) {
 // field must list values, and a field of any other type must not.
 func (c *compiler) checkFieldDef(path string, field Field) {
 	c.checkTitle(path+".title", field.Title)
-	if !checkOneOf(c, path+".type", field.Type, fieldTypes) {
+	if !c.checkOneOf(path+".type", field.Type, fieldTypes) {
 		return // the remaining checks depend on the type
 	}
 	c.checkFieldInput(path, &field)
@@ -190,7 +190,7 @@ func (c *compiler) checkSet(path string, names []string, check func(path, name s
 
 // checkOneOf reports whether a value is one of the valid values. If not, it records error C04 at path, with a message
 // that lists them.
-func checkOneOf[T ~string](c *compiler, path string, value T, valid []T) bool {
+func (c *compiler) checkOneOf[T ~string](path string, value T, valid []T) bool {
 	ok := slices.Contains(valid, value)
 	if !ok {
 		c.addError("C04", path, string(value), strings.Join(toStrings(valid), ", "))

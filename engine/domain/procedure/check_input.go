@@ -35,7 +35,7 @@ var wholeBound = regexp.MustCompile(`^(?:0|-?[1-9]\d{0,14})$`)
 // "max") and its "pattern". The field's type must already have been validated.
 func (c *compiler) checkFieldInput(path string, field *Field) {
 	if field.By != "" {
-		checkOneOf(c, path+".by", field.By, fillers)
+		c.checkOneOf(path+".by", field.By, fillers)
 	}
 	if field.By == ByApplicant && !field.MayFill(ByApplicant) {
 		c.addError("C04", path+".by", field.By, wantNoFiller)
@@ -114,7 +114,7 @@ func (c *compiler) checkPattern(path string, field *Field) {
 // size ("max_size").
 func (c *compiler) checkFiles(path string, doc *Document) {
 	c.checkSet(path+".accept", toStrings(doc.Accept), func(at, name string) {
-		checkOneOf(c, at, FileType(name), FileTypes)
+		c.checkOneOf(at, FileType(name), FileTypes)
 	})
 
 	// A Definition built in Go can have any size in bytes, but a procedure file can express only whole kilobytes.

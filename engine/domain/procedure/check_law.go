@@ -140,7 +140,7 @@ func warnsDayAhead(warning sla.Warning, limit calendar.Limit) bool {
 func (c *compiler) checkDiffers() {
 	for _, n := range c.def.Legal.Differs {
 		path := "legal.differs." + n.Name
-		checkOneOf(c, path, LegalRule(n.Name), legalRules)
+		c.checkOneOf(path, LegalRule(n.Name), legalRules)
 		c.checkTitle(path, n.Title)
 	}
 }

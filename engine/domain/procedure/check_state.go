@@ -43,7 +43,7 @@ func (c *compiler) checkNationalStatus() {
 // checkFinalState validates a state in which a case ends. The state needs a valid outcome and a title. It must not have
 // keys that apply only while a case is open, such as an owner or transitions (error C06).
 func (c *compiler) checkFinalState(path string, state *StateDef) {
-	checkOneOf(c, path+".outcome", state.Outcome, outcomes)
+	c.checkOneOf(path+".outcome", state.Outcome, outcomes)
 
 	hasWork := state.Owner != "" || !state.Duty.IsZero() || state.Within.isSet()
 	hasWait := state.waits() || state.Task != "" || state.Attempts != 0 || !state.Agency.IsZero()
@@ -71,7 +71,7 @@ func (c *compiler) checkOpenState(path string, state *StateDef) {
 	}
 
 	if state.WaitsFor != "" {
-		checkOneOf(c, path+".waits_for", state.WaitsFor, waitTargets)
+		c.checkOneOf(path+".waits_for", state.WaitsFor, waitTargets)
 	}
 	// "agency" names the outside body that is charged for the waiting time, so it requires "waits_for: agency".
 	if !state.Agency.IsZero() && state.WaitsFor != WaitsForAgency {

@@ -138,7 +138,7 @@ func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []Issue
 	// Each item is either a declared document or a built-in form, such as a receipt.
 	c.checkSet(path+".issues", toStrings(issues), func(at, name string) {
 		if document, _ := IssuedDocument(name).Document(); !hasDocument(c.def.Documents, document) {
-			checkOneOf(c, at, IssuedDocument(name), issuedDocuments)
+			c.checkOneOf(at, IssuedDocument(name), issuedDocuments)
 		}
 	})
 }

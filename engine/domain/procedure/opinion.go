@@ -198,7 +198,7 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 	c.checkBudget(path+".within", child.Within, c.checkLimit)
 	c.checkWarnings(path+".warn_at", child.WarnAt, child.Within)
 	if child.Silence != "" {
-		checkOneOf(c, path+".silence", child.Silence, []string{silenceAgrees})
+		c.checkOneOf(path+".silence", child.Silence, []string{silenceAgrees})
 	}
 
 	// child.With lists the documents and fields that the other office receives. pair.From is an item's name in this

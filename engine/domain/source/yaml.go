@@ -364,7 +364,7 @@ func (r *reader) build(parsed ast.Node, path string) *node {
 	switch parsed := parsed.(type) {
 	case *ast.MappingNode:
 		n := &node{kind: mapNode, pos: position(parsed.GetToken()), flow: parsed.IsFlowStyle}
-		for _, entry := range capped(r, parsed.Values, path) {
+		for _, entry := range r.capped(parsed.Values, path) {
 			r.buildPair(n, entry, path)
 		}
 		return n
@@ -388,7 +388,7 @@ func (r *reader) build(parsed ast.Node, path string) *node {
 // r.positions.
 func (r *reader) buildList(parsed *ast.SequenceNode, path string) *node {
 	list := &node{kind: listNode, pos: position(parsed.GetToken()), flow: parsed.IsFlowStyle}
-	for i, value := range capped(r, parsed.Values, path) {
+	for i, value := range r.capped(parsed.Values, path) {
 		at := indexPath(path, i)
 		if tok := value.GetToken(); tok != nil {
 			r.positions[at] = position(tok)
@@ -534,7 +534,7 @@ func isInvisible(c rune) bool {
 }
 
 // capped returns items, cut to at most maxItems elements. If it drops any, it records an error at path.
-func capped[T any](r *reader, items []T, path string) []T {
+func (r *reader) capped[T any](items []T, path string) []T {
 	if len(items) <= maxItems {
 		return items
 	}
