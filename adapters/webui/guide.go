@@ -13,10 +13,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
-	"github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/extension"
+	"github.com/yuin/goldmark/v2/parser"
+	"github.com/yuin/goldmark/v2/renderer/html"
+	"github.com/yuin/goldmark/v2/text"
 
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/i18n"
@@ -137,10 +138,12 @@ type section struct {
 
 type articleLink struct{ URL, Title string }
 
-// markdown is the Markdown renderer. It aligns table cells with the align attribute, because the pages'
-// Content-Security-Policy forbids style attributes.
-var markdown = goldmark.New(goldmark.WithExtensions(
-	extension.NewTable(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute)),
+var markdownParser = parser.New(parser.WithExtensions(extension.TableParser))
+
+// markdownRenderer aligns table cells with the align attribute, because the pages' Content-Security-Policy forbids
+// style attributes.
+var markdownRenderer = html.New(html.WithExtensions(
+	extension.NewTableHTMLRenderer(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute)),
 ))
 
 // notInAnchor matches the characters that GitHub removes from a heading when it makes the heading's anchor.
@@ -161,7 +164,7 @@ func renderMarkdown(file string, source []byte) (article, error) {
 		case *ast.Heading:
 			title := plainText(n, source)
 			id := uniqueAnchor(title, anchors)
-			n.SetAttributeString("id", []byte(id))
+			n.SetAttribute("id", text.NewMultiLineValue(id, text.IdentityDecoder))
 			switch n.Level {
 			case 1:
 				result.Heading = title
@@ -169,25 +172,26 @@ func renderMarkdown(file string, source []byte) (article, error) {
 				result.Sections = append(result.Sections, section{ID: id, Title: title})
 			}
 		case *ast.Image:
-			n.Destination = resolveLink(file, n.Destination)
+			n.Destination = text.NewSingleLineValue(resolveLink(file, n.Destination.Value(source)), text.IdentityDecoder)
 		case *ast.Link:
-			n.Destination = resolveLink(file, n.Destination)
+			address := resolveLink(file, n.Destination.Value(source))
+			n.Destination = text.NewSingleLineValue(address, text.IdentityDecoder)
 			// Collect the links that begin list items under the current section. showDocs builds its menu from these
 			// links.
 			beginsListItem := n.PreviousSibling() == nil && n.Parent().Parent().Kind() == ast.KindListItem
 			if beginsListItem && len(result.Sections) > 0 {
 				last := &result.Sections[len(result.Sections)-1]
-				last.Links = append(last.Links, articleLink{URL: string(n.Destination), Title: plainText(n, source)})
+				last.Links = append(last.Links, articleLink{URL: address, Title: plainText(n, source)})
 			}
 		}
 		return ast.WalkContinue, nil
 	}
 
-	root := markdown.Parser().Parse(text.NewReader(source))
+	root := markdownParser.Parse(source)
 	_ = ast.Walk(root, visit) // visit returns no error
 
 	var body bytes.Buffer
-	if err := markdown.Renderer().Render(&body, source, root); err != nil {
+	if err := markdownRenderer.Render(&body, source, root); err != nil {
 		return article{}, err
 	}
 	result.Body = template.HTML(body.String())
@@ -211,8 +215,11 @@ func uniqueAnchor(title string, used map[string]int) string {
 
 // plainText returns the text of a Markdown node and its descendants, without formatting.
 func plainText(node ast.Node, source []byte) (words string) {
-	if t, ok := node.(*ast.Text); ok {
-		return string(t.Value(source))
+	switch n := node.(type) {
+	case *ast.Text:
+		return n.Value.Value(source)
+	case *ast.CodeSpan:
+		return n.Value.Value(source)
 	}
 	for child := node.FirstChild(); child != nil; child = child.NextSibling() {
 		words += plainText(child, source)
@@ -223,8 +230,8 @@ func plainText(node ast.Node, source []byte) (words string) {
 // resolveLink converts a relative link in a Markdown file to a URL that works in the served page. The file parameter is
 // the Markdown file's path in the repository. Any other link, such as an absolute URL or "#fragment", is returned
 // unchanged.
-func resolveLink(file string, link []byte) []byte {
-	target, err := url.Parse(string(link))
+func resolveLink(file, link string) string {
+	target, err := url.Parse(link)
 	if err != nil {
 		return link
 	}
@@ -237,7 +244,7 @@ func resolveLink(file string, link []byte) []byte {
 	if target.Fragment != "" {
 		address += "#" + target.Fragment
 	}
-	return []byte(address)
+	return address
 }
 
 // servedAt returns the URL for a file, given its path in the repository. The documentation, the user guide and their
