@@ -58,13 +58,11 @@ func Example() {
 	check(err)
 	opened, err := diep.OpenCase(ctx, engine.Opening{
 		Procedure: "certified-copy",
-		Command: engine.Command{
-			Input: map[string]any{
-				"requester": "Nguyễn Văn A",
-				"copies":    "2",
-				"original":  original.ID,
-				"copy":      photocopy.ID,
-			},
+		Input: map[string]any{
+			"requester": "Nguyễn Văn A",
+			"copies":    "2",
+			"original":  original.ID,
+			"copy":      photocopy.ID,
 		},
 	})
 	check(err)
@@ -400,7 +398,7 @@ func ExampleClient_Upload() {
 		input[document] = scan.ID
 	}
 
-	opened, err := diep.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Command: engine.Command{Input: input}})
+	opened, err := diep.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Input: input})
 	check(err)
 
 	seen, err := diep.Case(ctx, opened.Number)

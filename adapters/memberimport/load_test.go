@@ -177,7 +177,7 @@ func (f *fixture) expectRefusal(sheets []string, want ...string) {
 	if !slices.EqualFunc(strings.Split(text.EN, "\n")[1:], want, strings.HasPrefix) {
 		f.t.Errorf("got\n%s\nwant\n%s", text.EN, strings.Join(want, "\n"))
 	}
-	for _, line := range strings.Split(text.VI, "\n") {
+	for line := range strings.SplitSeq(text.VI, "\n") {
 		_, remedy, _ := strings.Cut(line, "; ")
 		if strings.Contains(text.EN, remedy) {
 			f.t.Errorf("no remedy in Vietnamese: %s", line)

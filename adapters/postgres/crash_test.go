@@ -66,12 +66,10 @@ func TestAcknowledgedCommitsSurviveDatabaseServerCrashUnderLoad(t *testing.T) {
 		var wins atomic.Int64
 		var wg sync.WaitGroup
 		for w := range callers {
-			wg.Add(1)
-			go func() {
-				defer wg.Done()
+			wg.Go(func() {
 
 				results[w] = work(t, own, districts[w%2], &wins)
-			}()
+			})
 		}
 		testenv.WaitUntil(t, "the first commit", func() bool { return wins.Load() > 0 })
 		time.Sleep(time.Duration(400+100*round) * time.Millisecond)

@@ -138,13 +138,11 @@ func TestSeveralNodesMayOpenAnEmptyDatabaseAtOnce(t *testing.T) {
 	bare := pgtest.Start(t)
 	var wg sync.WaitGroup
 	for range 4 {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() {
 			if err := try(Config{URL: bare, Mode: Create}); err != nil {
 				t.Error(err)
 			}
-		}()
+		})
 	}
 	wg.Wait()
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand"
 	"os"
 	"os/exec"
@@ -97,9 +98,7 @@ func TestCrashKeepsEveryAcknowledgedChangeExactlyOnce(t *testing.T) {
 			lifetime = time.Duration(rnd.Int63n(int64(25 * time.Millisecond)))
 		}
 		told := killed(t, path, lifetime)
-		for command, position := range told {
-			acked[command] = position
-		}
+		maps.Copy(acked, told)
 		if _, err := os.Stat(path); err != nil {
 			continue // killed before it made the file
 		}

@@ -201,9 +201,7 @@ func TestConcurrentOpenersCanCreateSameFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "shared.db")
 	var wg sync.WaitGroup
 	for i := range 6 {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() {
 			s, err := Open(ctx, Config{Path: path, Mode: Create})
 			if err != nil {
 				t.Errorf("open: %v", err)
@@ -214,7 +212,7 @@ func TestConcurrentOpenersCanCreateSameFile(t *testing.T) {
 			if err := s.Append(ctx, name, 0, []store.ConfigLogRecord{{Position: 1, At: start, Kind: "unit", Bytes: []byte("x")}}); err != nil {
 				t.Errorf("append: %v", err)
 			}
-		}()
+		})
 	}
 	wg.Wait()
 }

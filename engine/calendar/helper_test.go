@@ -59,7 +59,7 @@ func (r row) question(t testing.TB) calendar.Question {
 	t.Helper()
 	words, restart := strings.CutPrefix(r.limit, "restart ")
 	q := calendar.Question{Limit: limit(t, words), Start: at(r.start), Restart: restart}
-	for _, p := range strings.Fields(r.pauses) {
+	for p := range strings.FieldsSeq(r.pauses) {
 		from, to, _ := strings.Cut(p, "..")
 		q.Pauses = append(q.Pauses, calendar.Pause{From: at(from), To: at(to)})
 	}

@@ -103,8 +103,7 @@ func TestDurationsAreExactToMicrosecond(t *testing.T) {
 			}
 			q.Limit = calendar.Limit{N: rapid.Int64Range(1, 5000).Draw(t, "minutes"), Unit: calendar.WorkingMinute}
 			got, err := c.Answer(q)
-			var outside *calendar.RangeError
-			if errors.As(err, &outside) {
+			if _, ok := errors.AsType[*calendar.RangeError](err); ok {
 				continue // the other property looks at validity
 			}
 			if err != nil {

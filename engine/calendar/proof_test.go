@@ -218,8 +218,7 @@ func TestDueDateExplanationForCenturyWithTenThousandPausesIsComputedQuickly(t *t
 		for _, q.Restart = range []bool{false, true} {
 			q.Limit = limit(t, l)
 			p, err := c.Proof(q)
-			var r *calendar.RangeError
-			if errors.As(err, &r) {
+			if _, ok := errors.AsType[*calendar.RangeError](err); ok {
 				continue
 			}
 			if err != nil {

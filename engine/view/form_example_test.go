@@ -34,7 +34,7 @@ func (f form) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	opening := engine.Opening{
 		Procedure: strings.Trim(r.URL.Path, "/"),
-		Command:   engine.Command{Input: values},
+		Input:     values,
 	}
 
 	if r.Method == http.MethodPost {

@@ -30,8 +30,7 @@ func FuzzXES(f *testing.F) {
 		var own []string
 		for trace, err := range openXES(bytes.NewReader(doc), o) {
 			if err != nil {
-				var where *Error
-				if !errors.As(err, &where) {
+				if _, ok := errors.AsType[*Error](err); !ok {
 					t.Fatalf("an error without a position: %v", err)
 				}
 				return

@@ -24,8 +24,7 @@ func FuzzCSV(f *testing.F) {
 	f.Fuzz(func(t *testing.T, doc []byte) {
 		traces, _, err := openAll(bytes.NewReader(doc), "x.csv", Options{Limits: Limits{Total: 1 << 20}})
 		if err != nil {
-			var where *Error
-			if !errors.As(err, &where) {
+			if _, ok := errors.AsType[*Error](err); !ok {
 				t.Fatalf("an error without words: %v", err)
 			}
 			return

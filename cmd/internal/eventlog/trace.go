@@ -92,9 +92,9 @@ func find(attrs []Attribute, key string) (Attribute, bool) {
 // lastText returns the value of the last attribute with the given key. ok is false if there is no such attribute, or if
 // that attribute has no value.
 func lastText(attrs []Attribute, key string) (text string, ok bool) {
-	for i := len(attrs) - 1; i >= 0; i-- {
-		if attrs[i].Key == key {
-			return attrs[i].Text, !attrs[i].NoValue
+	for _, attr := range slices.Backward(attrs) {
+		if attr.Key == key {
+			return attr.Text, !attr.NoValue
 		}
 	}
 	return "", false

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"math/big"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -83,9 +84,9 @@ func number(t interface{ Fatalf(string, ...any) }, b []byte) *big.Int {
 		t.Fatalf("number % x is longer than it must be", b)
 	}
 	v := new(big.Int)
-	for i := len(b) - 1; i >= 0; i-- {
+	for _, v0 := range slices.Backward(b) {
 		v.Mul(v, big.NewInt(128))
-		v.Add(v, big.NewInt(int64(b[i]%128)))
+		v.Add(v, big.NewInt(int64(v0%128)))
 	}
 	return v
 }

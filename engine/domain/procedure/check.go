@@ -217,7 +217,7 @@ func isSlug(name, sep string) bool {
 		return false
 	}
 
-	for _, word := range strings.Split(name, sep) {
+	for word := range strings.SplitSeq(name, sep) {
 		if word == "" || strings.Trim(word, "abcdefghijklmnopqrstuvwxyz0123456789") != "" {
 			return false
 		}

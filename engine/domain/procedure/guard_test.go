@@ -124,8 +124,7 @@ func TestGuardExpressionsEvaluateToResultsListedInTestVectorFile(t *testing.T) {
 		}
 		var got any
 		got, err = g.Eval(facts{&v})
-		var failed *GuardError
-		if errors.As(err, &failed) {
+		if failed, ok := errors.AsType[*GuardError](err); ok {
 			got = string(failed.Reason)
 		} else if err != nil {
 			t.Errorf("%s: the error is a %T", v.Guard, err)

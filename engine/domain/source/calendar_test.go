@@ -152,8 +152,7 @@ func TestCalendarRejectsHostileFilesQuickly(t *testing.T) {
 	} {
 		start := time.Now()
 		_, err := source.Calendar("hostile.yaml", []byte(text))
-		var e *source.Error
-		if !errors.As(err, &e) {
+		if _, ok := errors.AsType[*source.Error](err); !ok {
 			t.Errorf("%s: Calendar = %v; want a source.Error", name, err)
 		}
 		if took := time.Since(start); took > 10*time.Second {

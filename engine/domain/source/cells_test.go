@@ -2,6 +2,7 @@ package source_test
 
 import (
 	"bytes"
+	"maps"
 	"os"
 	"reflect"
 	"slices"
@@ -70,9 +71,7 @@ func TestWriteCellsChangesOnlyTheGivenValues(t *testing.T) {
 		"timers.resolution.within.2": "25",
 	}
 	written := source.WriteCells(text, changes)
-	for path, value := range changes {
-		want[path] = value
-	}
+	maps.Copy(want, changes)
 	got := cellValues(written, i18n.VI)
 	for path := range want {
 		if value, ok := got[path]; !ok || value != want[path] {

@@ -5,6 +5,7 @@ import (
 	"compress/flate"
 	"encoding/base64"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -30,9 +31,7 @@ func formOf(on response, more url.Values) url.Values {
 	if who := regexp.MustCompile(`<option value="([^"]*)" selected>`).FindStringSubmatch(on.text); who != nil {
 		form.Set("actor", who[1])
 	}
-	for name, values := range more {
-		form[name] = values
-	}
+	maps.Copy(form, more)
 	return form
 }
 

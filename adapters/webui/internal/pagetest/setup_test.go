@@ -3,6 +3,7 @@ package pagetest
 import (
 	"fmt"
 	"html"
+	"maps"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -54,9 +55,7 @@ func filledIn(page response, more url.Values) url.Values {
 			form.Add(in[1], html.UnescapeString(in[2]))
 		}
 	}
-	for name, values := range more {
-		form[name] = values
-	}
+	maps.Copy(form, more)
 	return form
 }
 

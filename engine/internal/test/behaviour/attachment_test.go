@@ -44,8 +44,7 @@ func receive(c *City, text string) engine.Attachment {
 func readAttachment(c *City, district, id, name string) string {
 	c.T.Helper()
 	p, err := c.InDistrict(district).Attachment(c.T.Context(), id, name)
-	var known *errs.Error
-	if errors.As(err, &known) {
+	if known, ok := errors.AsType[*errs.Error](err); ok {
 		return known.Message.EN
 	}
 	if err != nil {

@@ -24,8 +24,7 @@ func ErrOf[T any](_ T, err error) error { return err }
 // RefusalCode returns the code of an [errs.RefusedError], with which the engine refuses a command. For any other error
 // it returns the error's text, and for nil it returns "<nil>".
 func RefusalCode(err error) string {
-	var r *errs.RefusedError
-	if errors.As(err, &r) {
+	if r, ok := errors.AsType[*errs.RefusedError](err); ok {
 		return string(r.Detail.Code)
 	}
 	return fmt.Sprint(err)
