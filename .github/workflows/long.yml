@@ -24,7 +24,10 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - if: matrix.word == 'bucket' || matrix.word == 'postgres'
         uses: mamba-org/setup-micromamba@v2
       - if: matrix.word == 'failover'
