@@ -84,9 +84,9 @@ func number(t interface{ Fatalf(string, ...any) }, b []byte) *big.Int {
 		t.Fatalf("number % x is longer than it must be", b)
 	}
 	v := new(big.Int)
-	for _, v0 := range slices.Backward(b) {
+	for _, digit := range slices.Backward(b) {
 		v.Mul(v, big.NewInt(128))
-		v.Add(v, big.NewInt(int64(v0%128)))
+		v.Add(v, big.NewInt(int64(digit%128)))
 	}
 	return v
 }

@@ -351,9 +351,9 @@ func (s *State) Calendar(version string) *calendar.Calendar {
 // CalendarAt returns the calendar in force at the given time, which is the last calendar recorded strictly before that
 // time. It returns nil if there is none.
 func (s *State) CalendarAt(instant time.Time) *calendar.Calendar {
-	for _, v := range slices.Backward(s.calendars) {
-		if v.at.Before(instant) {
-			return v.calendar
+	for _, change := range slices.Backward(s.calendars) {
+		if change.at.Before(instant) {
+			return change.calendar
 		}
 	}
 	return nil
@@ -427,9 +427,9 @@ func (s *State) DistrictTitle() i18n.Text { return s.Title }
 // IndicatorSet returns the indicator set that was in force at a position of the configuration log. That is the last set
 // recorded at or before the position. It returns nil if there is none.
 func (s *State) IndicatorSet(position int64) *finding.IndicatorSet {
-	for _, v := range slices.Backward(s.indicatorSets) {
-		if v.position <= position {
-			return v.indicatorSet
+	for _, change := range slices.Backward(s.indicatorSets) {
+		if change.position <= position {
+			return change.indicatorSet
 		}
 	}
 	return nil
