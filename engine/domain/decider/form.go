@@ -605,7 +605,10 @@ func (d *env) needField(trans *procedure.Transition, need procedure.Need, now ti
 		// If the transition refuses past dates, show that as the field's minimum. Personal data is exempt, as in
 		// checkInput. A date promised in an apology for a delay must also be after the current due date.
 		onlyFuture := trans != nil && needsFutureDates(trans) && !declared.Personal
-		d.describeValue(&field, declared, onlyFuture, now)
+		// A task's date that has passed gets no minimum, because the form may send it back unchanged.
+		movesTask := trans != nil && d.c.Started() && d.isTaskDate(need.Name) && declared.Type == procedure.Date &&
+			!d.isPastDate(d.c.Value(need.Name), now)
+		d.describeValue(&field, declared, onlyFuture || movesTask, now)
 		field.IsRemovable = d.cmd.Event == journal.EventCorrect && d.isRemovable(declared)
 		if onlyFuture && isOnlyForApology(trans, need.Name) {
 			d.boundPromise(&field, now)

@@ -31,12 +31,40 @@ func (d *env) isAssigner(person string) bool {
 	return (hasOpened || d.c.CameByTransfer()) && d.received(person)
 }
 
+// isTaskDate reports whether the case is an internal task, and field holds the due date that it was assigned with.
+func (d *env) isTaskDate(field string) bool {
+	return d.isAssignersTask() && d.c.Parent.Case == "" && d.m.IsDueDate(field) && d.m.Open.AcceptsInput(field)
+}
+
+// checkNewTaskDate refuses e, a transition, if it moves the due date of a running task to a time that has passed. The
+// assignee would be late at once, and a later date would not undo that. A task can still be opened with such a date.
+//
+// Other procedures are not checked, because their date may be a fact that the office learns afterwards.
+func (d *env) checkNewTaskDate(e *journal.Entry) error {
+	for timer := range d.c.TimersAndPeriods {
+		field := timer.Limit.Until
+		given := journal.FindFieldValue(e.Data, field)
+		isMoved := timer.Active && given != nil && given.Value != d.c.Value(field)
+		if !isMoved || timer.Limit.Lead.N != 0 || !d.isTaskDate(field) {
+			continue
+		}
+
+		due, err := d.dateDue(timer.Limit, given.Value)
+		if err != nil {
+			return err
+		}
+		if !due.IsZero() && due.Before(e.At) {
+			return d.refuse(casefile.CodePastDate, textPastDate(d.titleOf(field)), field)
+		}
+	}
+	return nil
+}
+
 // checkTaskDate refuses e, the request for a correction, if it changes the date that a task was assigned with, and
 // comes from outside the assigning unit. The unit that does the task must ask for another date instead.
 func (d *env) checkTaskDate(e *journal.Entry) error {
-	isAssignedDate := func(v journal.FieldValue) bool { return d.m.IsDueDate(v.Name) && d.m.Open.AcceptsInput(v.Name) }
-	isTask := d.isAssignersTask() && d.c.Parent.Case == ""
-	if isTask && slices.ContainsFunc(e.Data, isAssignedDate) && !d.received(cmp.Or(e.For, e.Actor)) {
+	isAssignedDate := func(v journal.FieldValue) bool { return d.isTaskDate(v.Name) }
+	if slices.ContainsFunc(e.Data, isAssignedDate) && !d.received(cmp.Or(e.For, e.Actor)) {
 		return d.refuse(casefile.CodeNotYours, textAssignerDates)
 	}
 	return nil

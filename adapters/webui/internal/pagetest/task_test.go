@@ -78,6 +78,47 @@ func TestChairCanGiveALateTaskANewDate(t *testing.T) {
 	act.checkAudit("phuong-hoan-kiem")
 }
 
+func TestDateOfARunningTaskCannotBeMovedIntoThePast(t *testing.T) {
+	act := newEmptyWard(t)
+	number := act.assignTask("kinh-te").Number
+	act.mustDo(number, "phong", "take", nil)
+	wantRefused := func(event string, input map[string]any) {
+		t.Helper()
+		_, err := act.in("phuong-hoan-kiem").Do(t.Context(), number, engine.Command{Actor: "anh", Event: event, Input: input})
+		if refused, ok := errors.AsType[*errs.RefusedError](err); !ok || refused.Detail.Code != errs.CodePastDate {
+			t.Errorf("%s with %v: got %v, want it refused as a past date", event, input, err)
+		}
+	}
+	dueOn := func(date string) map[string]any { return map[string]any{"due": date, engine.KeyReason: "Gấp"} }
+
+	// It is the morning of 1 December.
+	act.expect(act.get("anh", "/cases/"+number+"?do=set_date"), http.StatusOK, `min="2026-12-01"`)
+	wantRefused("set_date", dueOn("2026-11-30"))
+	act.mustDo(number, "quynh", "ask_date", map[string]any{"wanted_due": "2026-12-30", engine.KeyReason: "Bão"})
+	wantRefused("grant", map[string]any{"due": "2026-11-30"})
+	act.mustDo(number, "anh", "grant", map[string]any{"due": "2026-12-01"})
+
+	// At 18:00 on 2 December, that day's office hours are over too. The date that the task has is not a move.
+	act.check(act.Advance(t.Context(), time.Date(2026, 12, 2, 11, 0, 0, 0, time.UTC)))
+	wantRefused("set_date", dueOn("2026-12-02"))
+	act.mustDo(number, "anh", "set_date", dueOn("2026-12-01"))
+	act.checkAudit("phuong-hoan-kiem")
+}
+
+func TestTaskCanBeOpenedWithAPastDateOrCorrectedToOne(t *testing.T) {
+	act := newEmptyWard(t)
+	form := sent(act.get("anh", "/reception?procedure=assigned-task"), "value.subject")
+	form.Set("value.subject", "Việc cũ")
+	form.Set("value.due", "2026-11-27")
+	form.Set("sure.due", "2026-11-27")
+	act.expect(act.post("anh", "/reception", form), http.StatusSeeOther)
+
+	act = newEmptyWard(t)
+	number := act.assignTask("kinh-te").Number
+	act.mustDo(number, "anh", engine.Correct, map[string]any{"due": "2026-11-27", engine.KeyReason: "Gõ nhầm"})
+	act.checkAudit("phuong-hoan-kiem")
+}
+
 func TestOnlyTheAssignersUnitCorrectsTheDateOfATask(t *testing.T) {
 	act := newEmptyWard(t)
 	number := act.assignTask("kinh-te").Number
