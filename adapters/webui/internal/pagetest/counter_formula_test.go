@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"testing"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -78,6 +79,27 @@ func TestCounterHandsOverAtOnceIfTheWholeFeeIsPaid(t *testing.T) {
 	form.Set("number.pages", "19")
 	act.expect(act.post("em", "/reception", form), http.StatusSeeOther)
 	act.expect(act.get("em", "/register"), http.StatusOK, "Đã thu 21.000 đồng ngày 01/12/2026")
+}
+
+func TestLogbookShowsShortfallOfCorrectedPagesOnceTheFeeIsCorrectedToo(t *testing.T) {
+	act := newEmptyWard(t)
+	form := signedCopyForm("a", "value.signed_by", "Nguyễn Đức Anh", "number.fee_paid", "4.000")
+	form.Set("number.pages", "2")
+	act.expect(act.post("em", "/reception", form), http.StatusSeeOther)
+	list, err := act.in("phuong-hoan-kiem").Cases(t.Context(), view.Query{})
+	act.check(err)
+	number := list.Cases[0].Number
+	correct := func(field string, value int) {
+		act.mustDo(number, "em", engine.Correct, map[string]any{field: value, engine.KeyReason: "Đếm lại"})
+		act.mustDo(number, "diep", engine.Confirm, nil)
+	}
+
+	correct("pages", 5)
+	act.expect(act.get("em", "/cases/"+number), http.StatusOK, "phí vẫn là 4.000 đồng", "(tăng 3.000 đồng)")
+	act.expectNone(act.get("em", "/register"), "chưa ghi là đã thu")
+
+	correct("fee_due", 7000)
+	act.expect(act.get("em", "/register"), http.StatusOK, "Còn 3.000 đồng phí phải nộp chưa ghi là đã thu")
 }
 
 func TestEditorSaysThatAnotherFeeRemovesTheFormula(t *testing.T) {
