@@ -3,6 +3,7 @@ package pagetest
 import (
 	"fmt"
 	"net/http"
+	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -11,7 +12,9 @@ import (
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -187,4 +190,26 @@ func TestTimelineGivesSeparateLanesToTwoOfficersOfOneUnitWhoSendCaseBackAndForth
 		t.Errorf("want a loop of three returns that ends with the last: %+v", loop)
 	}
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "<title>"+an+":", "<title>"+binh+":")
+}
+
+func TestComplaintNamesTheTimeToAcceptIfItEndsBeforeTheStep(t *testing.T) {
+	act := newEmptyWard(t)
+	act.submit("kien", "/reception", url.Values{
+		"procedure": {"first-complaint"}, "id": {"1"}, "value.complainant": {"Lê Văn Tám"}, "value.remote_area": {"false"},
+		"paper.complaint": {"on"},
+	})
+	list, err := act.in("phuong-hoan-kiem").Cases(t.Context(), view.Query{})
+	act.check(err)
+	number := list.Cases[0].Number
+
+	// On 7 December, three of the seven working days are left, and the next step has five.
+	act.check(act.Advance(t.Context(), time.Date(2026, 12, 7, 2, 0, 0, 0, time.UTC)))
+	act.mustDo(number, "kien", "propose", nil)
+	act.expect(act.get("kien", "/cases/"+number), http.StatusOK, "“Thời hạn thụ lý” hết trước. Hạn riêng của bước này")
+
+	complaint, err := act.in("phuong-hoan-kiem").Case(t.Context(), number)
+	act.check(err)
+	if text := render.Text(complaint, i18n.VI); !strings.Contains(text, "nhưng “Thời hạn thụ lý” hết trước") {
+		t.Errorf("the case as text does not name the time to accept:\n%s", text)
+	}
 }
