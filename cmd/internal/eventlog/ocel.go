@@ -298,7 +298,8 @@ func (s *ocelReader) decodeError(err error) error {
 		return nil
 	case errors.As(err, new(*Error)), errors.Is(err, encoding.ErrInvalidUTF8):
 		return logError(err)
-	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+	// If Decoder.More met the end, the error is a json.SyntaxError that only its text identifies.
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), err.Error() == "unexpected end of JSON input":
 		return newError("the JSON file ends unexpectedly")
 	}
 	return newError("invalid JSON after byte %d: %s", s.json.InputOffset(), err.Error())
