@@ -138,7 +138,8 @@ func isEvent(event string) func(*view.Option) bool {
 //
 //   - legal: the legal due date, while its timer runs and has not been missed
 //   - told: the date that the applicant is told, while its timer runs
-//   - outcome, decided, handed over, fee, and office: the district that decides
+//   - result: the day of the decision, but none for an application that was declined at the desk
+//   - outcome, handed over, fee, and office: the district that decides
 type statements map[string]map[string]string
 
 // day writes a date as day/month, which is all that some surfaces give.
@@ -189,8 +190,11 @@ func (p *province) read(cases []string) statements {
 
 	all := statements{"page": statementOf(&c.Case, c.Calendar), "list": statementOf(&row.Case, c.Calendar)}
 	maps.Copy(all["page"], map[string]string{
-		"decided": dayOf(c.Decided), "handed over": dayOf(c.HandedOver), "fee": c.Values.Text(procedure.FeePaid),
+		"result": dayOf(c.Decided), "handed over": dayOf(c.HandedOver), "fee": c.Values.Text(procedure.FeePaid),
 	})
+	if slices.ContainsFunc(c.History, func(e view.Entry) bool { return e.Event == "decline" && !e.IsUndone }) {
+		all["page"]["result"] = "none"
+	}
 	if row.ResultSummary.FeePaid != "" {
 		amount, _, _ := strings.Cut(row.ResultSummary.FeePaid, "paid")
 		amount, _, _ = strings.Cut(amount, "ngày")
@@ -250,7 +254,7 @@ func (p *province) readRegisters(all statements, c *view.CaseDetail) {
 	for _, row := range book.Cases {
 		if row.Number == c.Number {
 			all["logbook"] = map[string]string{
-				"legal": dayIn(row.Due), "told": dayIn(row.NewDue, row.Due), "decided": dayIn(row.Decided),
+				"legal": dayIn(row.Due), "told": dayIn(row.NewDue, row.Due), "result": dayIn(row.Decided),
 				"handed over": dayIn(row.HandedOver),
 				"office":      map[string]string{"Phường Hoàn Kiếm": hoanKiem, "Phường Xuân Hương": xuanHuong}[row.Agency],
 			}
@@ -262,7 +266,7 @@ func (p *province) readRegisters(all statements, c *view.CaseDetail) {
 	for _, row := range city.Rows {
 		if row.Number == c.Number {
 			all["download"] = map[string]string{
-				"legal": dayOrNone(row.Due), "decided": dayOrNone(row.Decided), "handed over": dayOrNone(row.HandedOver),
+				"legal": dayOrNone(row.Due), "result": dayOrNone(row.Decided), "handed over": dayOrNone(row.HandedOver),
 			}
 		}
 	}
