@@ -138,7 +138,7 @@ type section struct {
 
 type articleLink struct{ URL, Title string }
 
-var markdownParser = parser.New(parser.WithExtensions(extension.TableParser))
+var markdownParser = parser.New(parser.WithExtensions(extension.NewTableParser()))
 
 // markdownRenderer aligns table cells with the align attribute, because the pages' Content-Security-Policy forbids
 // style attributes.

@@ -31,13 +31,19 @@ func (l *GrowingList[T]) At(i int) *T {
 
 // All iterates over the elements, the oldest first. The caller must not modify them.
 func (l *GrowingList[T]) All(yield func(*T) bool) {
-	for i := 0; i < l.Len() && yield(l.At(i)); i++ {
+	for i := range l.Len() {
+		if !yield(l.At(i)) {
+			return
+		}
 	}
 }
 
 // Backward is like [GrowingList.All], but begins with the latest element.
 func (l *GrowingList[T]) Backward(yield func(*T) bool) {
-	for i := l.Len() - 1; i >= 0 && yield(l.At(i)); i-- {
+	for i := l.Len() - 1; i >= 0; i-- {
+		if !yield(l.At(i)) {
+			return
+		}
 	}
 }
 

@@ -218,6 +218,7 @@ func (d *decider) ask(e *journal.Entry) error {
 }
 
 func (d *decider) acceptAnswer(e *journal.Entry) error { return d.review(e, journal.AnswerAccepted) }
+
 func (d *decider) returnAnswer(e *journal.Entry) error { return d.review(e, journal.AnswerReturned) }
 
 // review fills in and emits e, the journal entry in which a unit head accepts or rejects an officer's answer, such as

@@ -17,7 +17,6 @@ func (h Handle[T]) unwrap() T { return h.impl }
 // engine and the feature packages, such as admin and report, call Unwrap.
 func Unwrap[T any](public interface{ unwrap() T }) T { return public.unwrap() }
 
-//nolint:unused // ForApplicant calls it through a type parameter, which the linter does not follow
 func (h *Handle[T]) rewrap(impl T) { h.impl = impl }
 
 // clientPointer is a type constraint that stands for *engine.Client. This package cannot name that type, because

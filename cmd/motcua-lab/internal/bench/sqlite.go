@@ -36,8 +36,9 @@ func (p *sqliteDB) close() {
 	_ = os.RemoveAll(p.dir)
 }
 
-func (p *sqliteDB) name() string                                 { return "sqlite" }
-func (p *sqliteDB) address() string                              { return filepath.Join(p.dir, "bench.db") }
+func (p *sqliteDB) name() string    { return "sqlite" }
+func (p *sqliteDB) address() string { return filepath.Join(p.dir, "bench.db") }
+
 func (p *sqliteDB) version(context.Context) (string, error)      { return "(modernc.org/sqlite)", nil }
 func (p *sqliteDB) vacuum(context.Context) error                 { return nil }
 func (p *sqliteDB) holdSnapshot(context.Context) (func(), error) { return nil, nil }
