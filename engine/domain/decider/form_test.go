@@ -150,6 +150,12 @@ func (h *history) drawForm(r *rapid.T, tb testing.TB, now time.Time) (*Command, 
 	cmd := &Command{ID: "id", Actor: c.actor, Event: c.event}
 	for range 5 {
 		o := h.forms(tb, cmd, now)[0]
+		// A form asks for a reason once the fee that was typed differs from its formula.
+		isAsked := func(f Field) bool { return f.kind == reasonField && f.Need == Conditional && !f.Filled }
+		if i := slices.IndexFunc(o.Fields, isAsked); i >= 0 && o.Refusal != nil {
+			fillIn(r, cmd, &o.Fields[i], now)
+			continue
+		}
 		if o.Refusal != nil {
 			// A form cannot express that a correction must change something, and must not trigger an automatic
 			// transition.
