@@ -25,6 +25,12 @@ func isObjection(wr *write) bool {
 	return wr.seen != nil && wr.seen.Parent != nil && wr.step.get("event") == "object"
 }
 
+// isOpinion reports whether a write answers a request with an objection or an agreement. The asking case keeps a copy
+// of its reason, which that case's own head erases.
+func isOpinion(wr *write) bool {
+	return isObjection(wr) || wr.seen != nil && wr.seen.Parent != nil && wr.step.get("event") == "agree"
+}
+
 // mayBeProtected reports whether the reason of a write may be another unit's, which a case keeps until it can no
 // longer be reopened.
 func mayBeProtected(wr, erasing *write) bool {
@@ -40,7 +46,7 @@ func erasedBy(w *world, erasing *write) (markers []string) {
 		case !wr.isAccepted || !w.survives(wr.index):
 		case s.action() == "forget" && wr.step.get("officer") == s.get("officer"):
 			markers = append(markers, wr.markers["name"])
-		case s.get("field") == engine.KeyReason && isObjection(wr): // the asking case keeps a copy, which its own head erases
+		case s.get("field") == engine.KeyReason && isOpinion(wr):
 		case s.get("field") == engine.KeyReason && mayBeProtected(wr, erasing):
 		case s.action() == "erase" && wr.step.get("case") == s.get("case") && cmp.Or(wr.caseID, erasing.caseID) == erasing.caseID:
 			markers = append(markers, wr.markers[strings.Replace(s.get("field"), engine.ActorApplicant, procedure.Phone, 1)])
