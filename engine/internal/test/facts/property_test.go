@@ -53,6 +53,16 @@ func (w *walk) wait() {
 	w.must(w.Advance(w.r.Context(), w.show(w.current()).Calendar.NextOpen(w.now().Add(time.Duration(hours)*time.Hour))))
 }
 
+// awaitMessages lets time pass until the case has had no entry for over ten minutes, and the office is open. A timer that
+// fires meanwhile makes an entry too, and so delays the messages.
+func (w *walk) awaitMessages() {
+	for seq := int64(0); seq != w.show(w.current()).Seq; {
+		c := w.show(w.current())
+		seq = c.Seq
+		w.must(w.Advance(w.r.Context(), c.Calendar.NextOpen(w.now().Add(11*time.Minute))))
+	}
+}
+
 // act sends a random command that some officer is offered and that keep accepts. It returns the command's event, or "" if
 // there was none or it was refused.
 func (w *walk) act(keep func(*view.Option) bool) string {
@@ -192,7 +202,9 @@ func (p *province) read(cases []string) statements {
 	maps.Copy(all["page"], map[string]string{
 		"result": dayOf(c.Decided), "handed over": dayOf(c.HandedOver), "fee": c.Values.Text(procedure.FeePaid),
 	})
-	if slices.ContainsFunc(c.History, func(e view.Entry) bool { return e.Event == "decline" && !e.IsUndone }) {
+	// A complaint is received first, and declining it afterwards is a decision.
+	declines := func(e view.Entry) bool { return e.Event == "decline" && !e.IsUndone }
+	if c.Procedure != "first-complaint" && slices.ContainsFunc(c.History, declines) {
 		all["page"]["result"] = "none"
 	}
 	if row.ResultSummary.FeePaid != "" {
@@ -295,7 +307,7 @@ func TestAllSurfacesAgree(t *testing.T) {
 			if rapid.IntRange(0, 3).Draw(r, "undo") == 3 {
 				w.act(isEvent(engine.TakeBack))
 			}
-			w.must(w.Advance(r.Context(), w.show(w.current()).Calendar.NextOpen(w.now().Add(11*time.Minute))))
+			w.awaitMessages()
 
 			if found := w.read(w.cases).disagreements(); len(found) > 0 {
 				r.Fatalf("%s", strings.Join(found, "\n"))
