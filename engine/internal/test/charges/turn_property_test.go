@@ -96,8 +96,7 @@ func (g turnGenerator) compareDates() {
 	// The breakdown also allows more if the timer counted the time for which the case was closed by mistake, if the
 	// staff changed during the turn, or if the date cannot move because the step was recalled from another office.
 	mayBeLater := g.did["reopening"] || g.did["dismissal"] || g.visit.isRecalled || ranDuringOpinion
-	// A holder who has missed an earlier date is shown one more minute, to which prolong adds its 16 hours.
-	isUsedUp := timer.Limit.N == 1 || g.did["prolong"] && timer.Limit.N == 1+16*60
+	isUsedUp := timer.Limit.N == 1 // the holder has missed an earlier date, and is shown one more minute
 	if apart >= time.Second && !isUsedUp && !(mayBeLater && due.After(timer.Due)) {
 		g.fail(a, "the step timer is due at %v, and the turn at %v", timer.Due, due)
 	}
