@@ -159,6 +159,8 @@ type countedTurn struct {
 	used, clock int
 	limit       int
 	own         []lostMinute
+	// stint is the latest run of the step timer in the turn, and clockBefore is what clock was when that run began.
+	stint, clockBefore int
 }
 
 // lostMinute is a minute that a party lost in a row, or a minute of excess in it. at is when that turned out.
@@ -232,6 +234,9 @@ func (c *counter) add(m minute) {
 	row, limit := m.row(), c.limitOf(m)
 	c.limit[row] = max(c.limit[row], limit)
 	turn := c.turnOf(m, limit)
+	if turn.stint != m.stint {
+		turn.stint, turn.clockBefore = m.stint, turn.clock
+	}
 	turn.clock++
 	turn.limit = limit
 
@@ -252,7 +257,7 @@ func (c *counter) add(m minute) {
 		c.first = append(c.first, spent)
 	case m.reason == "leave" || m.holder != turn.holder:
 		c.lose(spent)
-	case turn.used >= limit:
+	case turn.used >= c.dueAfter(turn, m, limit):
 		turn.used++
 		c.byRow[row][turn.holder]++
 		return
@@ -297,6 +302,17 @@ func (c *counter) limitOf(m minute) int {
 		}
 	}
 	return m.visit.allowed
+}
+
+// dueAfter returns the minutes after which the holder of turn is late in m, whose step has the given limit. A holder
+// who gets the case back with their turn used up is shown one minute, and an extension adds to that minute.
+func (c *counter) dueAfter(turn *countedTurn, m minute, limit int) int {
+	for _, g := range c.grants {
+		if g.visit == m.visit && g.stint == m.stint && g.allowed < limit && g.allowed < turn.clockBefore {
+			return turn.clockBefore + 1 + limit - g.allowed
+		}
+	}
+	return limit
 }
 
 // turnOf returns the turn to which m belongs. It counts the time of a holder who has let the case go as lost.

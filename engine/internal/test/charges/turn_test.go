@@ -365,6 +365,33 @@ func TestTurnInRestOfTotalLastsAtLeastAQuarterOfIt(t *testing.T) {
 	}
 }
 
+// Binh's 32 hours end at hour 36, and he keeps the case until hour 44. When it comes back, he is shown one minute.
+func TestHolderWhoWasLateIsNotChargedBeforeTheirExtendedDate(t *testing.T) {
+	const comesBack = "44 an assign officer=cuc\n46 an assign officer=binh\n"
+	const comesBackLate = "44 an assign officer=cuc\n90 an assign officer=binh\n" // the case was due at hour 88
+
+	for _, c := range []struct {
+		name, story string
+		wantLate    time.Duration
+	}{
+		{"without an extension", comesBack + "60", 22 * time.Hour},
+		{"within the extension", comesBack + "47 binh prolong reason\n60", 8 * time.Hour},
+		{"beyond the extension", comesBack + "47 binh prolong reason\n66", 12*time.Hour - time.Minute},
+		{"after a wait", "44 binh ask lacks=plan reason\n46 em supplied plan\n47 binh prolong reason\n60", 8 * time.Hour},
+		{"within the extension of a late case", comesBackLate + "93 binh prolong reason\n104", 11 * time.Hour},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, edited(licence, "stops: [lacking, ", "paused_in: [lacking]\n    stops: ["), wardFile)
+			w.play(reachesBinh + "\n" + c.story)
+
+			spans := attribution.Of(w.history()).Spans
+			if late := spans[len(spans)-1].Turn.Late(); late != c.wantLate {
+				t.Errorf("Binh is %v late, want %v", late, c.wantLate)
+			}
+		})
+	}
+}
+
 // At hour 110, the total is extended from 88 hours to 104, so Binh's turn from hour 4 grows from 84 hours to 100.
 func TestRestOfTotalFollowsExtensionThatLeavesCaseOverdue(t *testing.T) {
 	for story, wantLate := range map[string]float64{
