@@ -399,6 +399,8 @@ rebuild_standby() {
   close_desks 'Rebuilding'
 }
 
+is_token_refused() { [ "$(request /cases -o /dev/null -w '%{http_code}')" = 401 ]; }
+
 # restore restores the database to the time in $target. The file "kept" lists the cases that existed then. The only
 # backup is older than the failover and the switchover, so the recovery has to replay both.
 restore() {
@@ -417,6 +419,8 @@ restore() {
   done
   say "== Restore: the $(wc -l <"$work/kept") earlier cases are present, the $(wc -l <"$work/discarded") later ones are gone, and approval is awaited"
   follow 'Approve the restore'
+  await 'the token from before the restore is revoked' is_token_refused
+  token=$(motcua token new --as diep 2>/dev/null)
   open_desks
   close_desks 'After the approval'
 }
