@@ -232,11 +232,12 @@ func unitOf(holder string) string {
 
 func (c *counter) add(m minute) {
 	row, limit := m.row(), c.limitOf(m)
-	c.limit[row] = max(c.limit[row], limit)
 	turn := c.turnOf(m, limit)
 	if turn.stint != m.stint {
 		turn.stint, turn.clockBefore = m.stint, turn.clock
 	}
+	limit = c.limitOfTurn(turn, m, limit)
+	c.limit[row] = max(c.limit[row], limit)
 	turn.clock++
 	turn.limit = limit
 
@@ -257,7 +258,7 @@ func (c *counter) add(m minute) {
 		c.first = append(c.first, spent)
 	case m.reason == "leave" || m.holder != turn.holder:
 		c.lose(spent)
-	case turn.used >= c.dueAfter(turn, m, limit):
+	case turn.used >= limit:
 		turn.used++
 		c.byRow[row][turn.holder]++
 		return
@@ -304,9 +305,9 @@ func (c *counter) limitOf(m minute) int {
 	return m.visit.allowed
 }
 
-// dueAfter returns the minutes after which the holder of turn is late in m, whose step has the given limit. A holder
-// who gets the case back with their turn used up is shown one minute, and an extension adds to that minute.
-func (c *counter) dueAfter(turn *countedTurn, m minute, limit int) int {
+// limitOfTurn returns the minutes after which the holder of turn is late in m, whose step has the given limit. A
+// holder who gets the case back with their turn used up is shown one minute, and an extension adds to that minute.
+func (c *counter) limitOfTurn(turn *countedTurn, m minute, limit int) int {
 	for _, g := range c.grants {
 		if g.visit == m.visit && g.stint == m.stint && g.allowed < limit && g.allowed < turn.clockBefore {
 			return turn.clockBefore + 1 + limit - g.allowed

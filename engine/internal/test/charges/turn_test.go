@@ -392,6 +392,20 @@ func TestHolderWhoWasLateIsNotChargedBeforeTheirExtendedDate(t *testing.T) {
 	}
 }
 
+// Cuc's 12 hours are the step's excess, which Land pays. Binh is 8 hours late, and then keeps to his extended date.
+func TestExtensionOfUsedUpTurnMovesNoChargeToTheUnit(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + `
+		44 an assign officer=cuc
+		56 an assign officer=binh
+		56 binh prolong reason
+		60 binh submit`)
+	w.want(`
+		check 4/8
+		examine 56/36: binh 8, land 12
+		sign 0/16`)
+}
+
 // At hour 110, the total is extended from 88 hours to 104, so Binh's turn from hour 4 grows from 84 hours to 100.
 func TestRestOfTotalFollowsExtensionThatLeavesCaseOverdue(t *testing.T) {
 	for story, wantLate := range map[string]float64{
