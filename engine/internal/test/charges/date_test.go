@@ -59,6 +59,13 @@ func TestNewDateAppliesOnlyFromWhenItWasSet(t *testing.T) {
 			examine 0/0
 			late 14: procedure 14 (100%)`,
 		},
+		{
+			"by a correction, to a day that has passed",
+			"30 em correction.replace due=2026-03-03 reason\n30 head correction.confirm\n50 binh issue", `
+			examine 26/36
+			examine 20/0: binh 20
+			late 34: binh 20 (59%), procedure 14 (41%)`,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWard(t, datedLicence, wardFile)
