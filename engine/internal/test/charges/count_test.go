@@ -231,13 +231,12 @@ func unitOf(holder string) string {
 }
 
 func (c *counter) add(m minute) {
-	row, limit := m.row(), c.limitOf(m)
+	row, limit := m.row(), c.limitOfTurn(m)
+	c.limit[row] = max(c.limit[row], limit)
 	turn := c.turnOf(m, limit)
 	if turn.stint != m.stint {
 		turn.stint, turn.clockBefore = m.stint, turn.clock
 	}
-	limit = c.limitOfTurn(turn, m, limit)
-	c.limit[row] = max(c.limit[row], limit)
 	turn.clock++
 	turn.limit = limit
 
@@ -305,12 +304,22 @@ func (c *counter) limitOf(m minute) int {
 	return m.visit.allowed
 }
 
-// limitOfTurn returns the minutes after which the holder of turn is late in m, whose step has the given limit. A
-// holder who gets the case back with their turn used up is shown one minute, and an extension adds to that minute.
-func (c *counter) limitOfTurn(turn *countedTurn, m minute, limit int) int {
+// limitOfTurn is like limitOf, but allows for a holder who gets the case back with their turn used up. They are shown
+// one minute, and an extension adds to that minute.
+func (c *counter) limitOfTurn(m minute) int {
+	limit := c.limitOf(m)
+	i := slices.IndexFunc(c.turns, func(t *countedTurn) bool { return t.visit == m.visit && t.holder == m.timed })
+	if i < 0 {
+		return limit
+	}
+	before := c.turns[i].clock
+	if c.turns[i].stint == m.stint {
+		before = c.turns[i].clockBefore
+	}
+
 	for _, g := range c.grants {
-		if g.visit == m.visit && g.stint == m.stint && g.allowed < limit && g.allowed < turn.clockBefore {
-			return turn.clockBefore + 1 + limit - g.allowed
+		if g.visit == m.visit && g.stint == m.stint && g.allowed < limit && g.allowed < before {
+			return before + 1 + limit - g.allowed
 		}
 	}
 	return limit
