@@ -3,7 +3,7 @@
 # that will be stable in version 1.
 set -euo pipefail
 
-previous=0.11.0 commit=700e10aa9284df657e71eb3c4b30905d50ae6adc
+previous=0.12.0 commit=622887a95f18a05ccb2fb35ecc3bac9dc1b1c789
 
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/../../.."
