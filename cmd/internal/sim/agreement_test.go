@@ -115,7 +115,8 @@ func compareFrontEnds(w *world, by string, c *view.CaseDetail) {
 	}
 	options := decode[view.Options](w, w.call(by, http.MethodPost, address+"/options", struct{}{})).Options
 	want, offered := possible(shown.Next), matches(offerPattern, page.Body.String())
-	offered = filter(offered, func(event string) bool { return event != "applicant.called" }) // a call is no command
+	// A call to the applicant is no command, so no option lists it.
+	offered = filter(offered, func(event string) bool { return event != "applicant.called" })
 	if i := slices.Index(offered, "erase"); i >= 0 { // the history offers it, but options list it only on request
 		asked := decode[view.Options](w, w.call(by, http.MethodPost, address+"/options", map[string]string{"event": "erase"}))
 		if slices.Contains(possible(asked.Options), "erase") {
