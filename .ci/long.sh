@@ -43,12 +43,13 @@ race() {
   debian initdb:postgresql
 
   # The detector allocates memory itself, so the tests that count allocations are skipped.
-  local flags=(-race -timeout 90m -skip Allocat)
+  local flags=(-race -timeout 90m)
   export GOTESTSUM_FORMAT=pkgname CGO_ENABLED=1
   say "go test -race"
-  GOFLAGS=$user_flags run_tests "${flags[@]}" "${packages[@]}"
+  # Without the tag "full", the two named tests would skip themselves, which the verdict takes for a missing program.
+  GOFLAGS=$user_flags run_tests "${flags[@]}" -skip "Allocat|^$postgres_test\$|^$browser_test\$" "${packages[@]}"
   say "go test -race: PostgreSQL"
-  may_skip=$postgres_test run_tests "${flags[@]}" -run "^$postgres_test\$" ./adapters/postgres
+  may_skip=$postgres_test run_tests "${flags[@]}" -skip Allocat -run "^$postgres_test\$" ./adapters/postgres
 }
 
 crash() {
