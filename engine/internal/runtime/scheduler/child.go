@@ -261,7 +261,21 @@ func (co *Relay) createChild(
 	if result.Refusal != nil {
 		return result.Refusal
 	}
-	return nil
+	return co.catchUp(ctx, opening)
+}
+
+// catchUp applies to a case that was just opened, as of opening.At, any later changes to its district's configuration.
+// The district adjusts its cases once for each change, and may have done so before this case existed.
+func (co *Relay) catchUp(ctx context.Context, opening txn.Target) error {
+	state, err := co.configLogs.Recent(ctx, opening.District)
+	if err != nil {
+		return err
+	}
+	if state.Timeline.NextChange(opening.At).IsZero() {
+		return nil
+	}
+	_, err = co.cases.Execute(ctx, txn.Target{Key: opening.Key, At: state.ChangedAt}, nil, nil)
+	return err
 }
 
 // placeOfWritten returns the district that a child case is about, such as the one where a plot of land lies. That
