@@ -212,7 +212,9 @@ func (s *sheet) charges(end int) map[any]tally {
 
 	for _, m := range s.minutes {
 		switch {
-		case m.at >= end || m.reason == "waiting" || m.reason == "asked":
+		case m.at >= end || m.reason == "asked":
+		case m.reason == "waiting":
+			c.noteWait(m)
 		case m.visit == nil:
 			c.byRow[m.gap][s.ruled(m).party]++
 		default:
@@ -269,9 +271,21 @@ func (c *counter) add(m minute) {
 		turn.own = append(turn.own, spent)
 	}
 
-	c.used[row]++
-	if c.used[row] > c.limit[row] {
+	if c.used[row] < c.limit[row] {
+		c.used[row]++
+	} else {
 		c.pay(lostMinute{row: row, at: m.at}, turn.holder)
+	}
+}
+
+// noteWait gives a brief queue's turn to an officer who gets the case while it is suspended.
+func (c *counter) noteWait(m minute) {
+	queue := c.current
+	if queue == nil || c.previous.visit != m.visit || c.previous.stint != m.stint {
+		return
+	}
+	if queue.holder == unitOf(m.timed) && 4*queue.clock <= queue.limit {
+		queue.holder = m.timed
 	}
 }
 

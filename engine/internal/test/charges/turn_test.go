@@ -203,11 +203,15 @@ func TestNewTurnInSameDayStepLastsAtLeastTwoHours(t *testing.T) {
 
 // The step has 1 working day. It reaches Binh an hour before closing time on Monday, so he has 9 hours, until closing
 // time on Tuesday. He releases the case, and Cuc claims it on Thursday morning. Her turn of 16 hours ends on Friday,
-// but the step had already passed its limit of 9 hours, and Land pays for the excess.
+// but the step had already passed its limit of 9 hours by 8, and Land pays for those. After 15.5 of her hours, the
+// step has taken 32.5, which is 16.5 more than its limit of 16.
 func TestLongerTurnDoesNotUndoEarlierExcess(t *testing.T) {
 	w := newWard(t, edited(licence, "32 working hours", "1 working day"), wardFile)
 	w.play("0 em open\n0 em claim\n7 em pass unit=land\n7 binh claim\n7.5 binh release\n24 cuc claim\n25")
-	w.want("check 7/8\nexamine 18/9: land 9")
+	w.want("check 7/8\nexamine 18/10: land 8")
+
+	w.play("39.5")
+	w.want("check 7/8\nexamine 32.5/16: land 16.5")
 }
 
 // The step reaches Land at hour 4, and is due at hour 36. Land then becomes part of Economy.
@@ -404,6 +408,36 @@ func TestExtensionOfUsedUpTurnMovesNoChargeToTheUnit(t *testing.T) {
 		check 4/8
 		examine 56/36: binh 8, land 12
 		sign 0/16`)
+}
+
+// Binh and Cuc together take 40 of the step's 32 hours. Binh gets it back, extends it by 16, and needs 16 more.
+func TestExcessIsNotChargedAgainAfterAnExtension(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + `
+		24 an assign officer=cuc
+		44 an assign officer=binh
+		44 binh prolong reason
+		60 binh submit`)
+	w.want(`
+		check 4/8
+		examine 56/48: land 8
+		sign 0/16`)
+}
+
+// The case lies in the queue for 2 hours. Binh gets it with that date, loses it to Cuc, and has 30 hours on its return.
+func TestOfficerWhoGetsASuspendedCaseTakesOverTheQueuesTurn(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(`
+		0 em open
+		4 em pass unit=land
+		6 an suspend reason
+		7 an assign officer=binh
+		8 an assign officer=cuc
+		10 cuc resume
+		13 an assign officer=binh
+		14`)
+	w.wantDue(43)
+	wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), "binh 3/32\ncuc 3/32")
 }
 
 // At hour 110, the total is extended from 88 hours to 104, so Binh's turn from hour 4 grows from 84 hours to 100.
