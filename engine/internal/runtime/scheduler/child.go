@@ -261,21 +261,27 @@ func (co *Relay) createChild(
 	if result.Refusal != nil {
 		return result.Refusal
 	}
-	return co.catchUp(ctx, opening)
+	co.catchUp(ctx, opening)
+	return nil
 }
 
 // catchUp applies to a case that was just opened, as of opening.At, any later changes to its district's configuration.
 // The district adjusts its cases once for each change, and may have done so before this case existed.
-func (co *Relay) catchUp(ctx context.Context, opening txn.Target) error {
+//
+// A failure is only logged, because the message has been delivered. The case then catches up with its next entry.
+func (co *Relay) catchUp(ctx context.Context, opening txn.Target) {
+	if co.instantDelivery { // a query applies the changes itself, in order of time with the remaining messages
+		return
+	}
+
 	state, err := co.configLogs.Recent(ctx, opening.District)
+	if err == nil && !state.Timeline.NextChange(opening.At).IsZero() {
+		_, err = co.cases.Execute(ctx, txn.Target{Key: opening.Key, At: state.ChangedAt}, nil, nil)
+	}
 	if err != nil {
-		return err
+		co.log.WarnContext(ctx, "cannot adjust a new case to its district's changes",
+			"district", opening.District, "case", opening.Case.String(), "error", err)
 	}
-	if state.Timeline.NextChange(opening.At).IsZero() {
-		return nil
-	}
-	_, err = co.cases.Execute(ctx, txn.Target{Key: opening.Key, At: state.ChangedAt}, nil, nil)
-	return err
 }
 
 // placeOfWritten returns the district that a child case is about, such as the one where a plot of land lies. That

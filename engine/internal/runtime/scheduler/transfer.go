@@ -77,7 +77,8 @@ func (co *Relay) openSuccessor(ctx context.Context, msg *Message, key store.Key)
 	if result.Refusal != nil { // another delivery was faster, or the configuration changed and a retry is needed
 		return co.unlessOpened(ctx, key, result.Refusal)
 	}
-	return co.catchUp(ctx, next.target)
+	co.catchUp(ctx, next.target)
+	return nil
 }
 
 // unlessOpened handles the error from a failed attempt to open a case. It returns nil if the case exists anyway, for
