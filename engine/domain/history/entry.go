@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 // Entry is a journal entry with information derived from the rest of the history, such as the state of the case before
@@ -236,6 +237,16 @@ func routeOf(transition *procedure.Transition, branch int) (route Route, canRetu
 // as after a correction of the calendar.
 func (e *Entry) IsOverdue() bool {
 	return e.Kind == journal.Expired && e.Deadline.Class == journal.Overdue && !e.Refuted
+}
+
+// BackdatesStep reports whether e corrects the date on which the current step's limit depends, so that the step is due
+// earlier, at a time that has passed. Its holder was never shown that due date.
+func (e *Entry) BackdatesStep() bool {
+	if e.Kind != journal.Corrected || !e.Before.StepTimer.Limit.IsDated() {
+		return false
+	}
+	change := e.TimerChange(sla.StepTimer, sla.Correct)
+	return change != nil && !change.Due.IsZero() && change.Due.Before(calendar.Earliest(e.At, e.Before.StepTimer.Due))
 }
 
 // Level selects whether a case's assignees are tracked by officer or by unit. It is an index into

@@ -85,6 +85,21 @@ func TestNewDateAppliesOnlyFromWhenItWasSet(t *testing.T) {
 	}
 }
 
+// Binh has until 20 March, and does nothing for 56 hours. The date is then corrected, and he finishes within 2 hours.
+func TestOfficerIsNotIdleBeforeTheirDateIsCorrectedIntoThePast(t *testing.T) {
+	w := newWard(t, datedLicence, wardFile)
+	w.play(edited(reachesBinh, "em open", "em open due=2026-03-20") + `
+		60 em correction.replace due=2026-03-05 reason
+		60 head correction.confirm
+		62 binh issue`)
+
+	shown, err := w.engine.Operator().InDistrict("ward").Case(t.Context(), w.id)
+	w.must(err)
+	if slices.ContainsFunc(shown.Findings, func(f view.Finding) bool { return f.Indicator == "idle" }) {
+		t.Errorf("the case has a finding of idleness: %+v", shown.Findings)
+	}
+}
+
 func TestCorrectionOfAMistypedMonthChargesNobody(t *testing.T) {
 	w := newWard(t, datedLicence, wardFile)
 	w.play(edited(reachesBinh, "em open", "em open due=2026-02-06") + `
