@@ -11,7 +11,8 @@ import (
 
 // This file works out which time limit was in force during a span. Corrections of the calendar or of the case's data
 // apply to the past, and so does an extension that came before the case was due. An extension of a late case applies
-// only from when it was granted, so that it does not erase anybody's delay.
+// only from when it was granted, so that it does not erase anybody's delay. A step's own date that is corrected into
+// the past also applies only from then; see [recorder.redatesStep].
 
 // extension records that a time limit was extended during a visit, and how much time the visit was allowed before.
 type extension struct {
@@ -74,12 +75,20 @@ func (s *Span) limitOfTurn() time.Duration {
 // givenByTimer returns the working time that the step timer allowed for the whole visit, as of s.
 func (s *Span) givenByTimer() time.Duration {
 	for _, granted := range s.Visit.extensions {
-		isLate := func(limit sla.PastLimit) bool { return isExtendedLate(&limit) && limit.Stopped.Equal(granted.at) }
-		if s.From.Before(whole(granted.at)) && s.Visit.total != nil && slices.ContainsFunc(s.Visit.total.Past, isLate) {
+		if s.From.Before(whole(granted.at)) && s.Visit.total != nil && wasOverdueAt(s.Visit.total, granted.at) {
 			return granted.allowedBefore
 		}
 	}
 	return s.Visit.allowed
+}
+
+// wasOverdueAt reports whether the limit that total had just before the given time had run out by then.
+func wasOverdueAt(total *sla.Timer, at time.Time) bool {
+	due := total.Due
+	if i := slices.IndexFunc(total.Past, func(limit sla.PastLimit) bool { return !limit.Stopped.Before(at) }); i >= 0 {
+		due = total.Past[i].Due
+	}
+	return !due.IsZero() && at.After(due)
 }
 
 func isExtendedLate(limit *sla.PastLimit) bool { return limit.ExtendedBy != "" && limit.EndedLate() }

@@ -424,6 +424,21 @@ func TestExcessIsNotChargedAgainAfterAnExtension(t *testing.T) {
 		sign 0/16`)
 }
 
+// The case is due at hour 88, and Binh's step at hour 36. He extends only the step, by 16 hours.
+func TestExtensionOfOnlyTheStepRemovesNoChargeOnceTheCaseIsOverdue(t *testing.T) {
+	for story, wantLate := range map[string]float64{
+		"80 binh prolong reason\n80 binh submit": 28,
+		"90 binh prolong reason\n90 binh submit": 54,
+	} {
+		w := newWard(t, edited(licence, "extends: {legal:", "extends: {visit:"), wardFile)
+		w.play(reachesBinh + "\n" + story)
+
+		if late := attribution.Of(w.history()).Rows[1].Turns[0].Late().Hours(); late != wantLate {
+			t.Errorf("after %q Binh is %v hours late, want %v", story, late, wantLate)
+		}
+	}
+}
+
 // The case lies in the queue for 2 hours. Binh gets it with that date, loses it to Cuc, and has 30 hours on its return.
 func TestOfficerWhoGetsASuspendedCaseTakesOverTheQueuesTurn(t *testing.T) {
 	w := newWard(t, licence, wardFile)
