@@ -26,8 +26,10 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 	isOtherInput := func(in journal.Input) bool {
 		// The reason is not a declared field, but it is a known input that may be meant for another option.
 		isDeclared := in.Name == procedure.NeedReason || f.m.Field(in.Name) != nil
-		isFeeReason := in.Name == procedure.NeedReason && mayReplaceFee(f.m, trans)
-		return isDeclared && !isFeeReason && !trans.AcceptsInput(in.Name)
+		// These two forms ask for a reason only in some situations, so their Needs do not list it yet.
+		mayAskReason := option.Event == journal.EventTakeBack || mayReplaceFee(f.m, trans)
+		isAsked := trans.AcceptsInput(in.Name) || (in.Name == procedure.NeedReason && mayAskReason)
+		return isDeclared && !isAsked
 	}
 	isOtherDocument := func(doc journal.Document) bool {
 		if option.Event == journal.EventErase { // its documents name what to erase

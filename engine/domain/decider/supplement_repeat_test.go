@@ -109,6 +109,16 @@ func TestUndoingDocumentRequestRestoresDueDateAndAllowsNewRequest(t *testing.T) 
 	w.refused(t, "2026-03-04 09:11", "han take_back", casefile.CodeNeeds) // it now needs a reason
 }
 
+func TestFormForRevokingARequestRecognisesItsReason(t *testing.T) {
+	w := kioskAfter(t, kioskAskingOnce)
+	w.do(t, "2026-03-04 09:00", "han ask reason=x lacks=lease")
+
+	form := w.forms(t, w.cmd("han take_back reason=x"), at("2026-03-04 09:11"))[0]
+	if form.Refusal != nil || len(form.Fields) != 1 || !form.Fields[0].Filled {
+		t.Errorf("the form has the refusal %v and the fields %+v, want only a filled reason", form.Refusal, form.Fields)
+	}
+}
+
 func TestDocumentRequestThatAlsoIssuesNoticeCannotBeUndone(t *testing.T) {
 	withNotice := strings.Replace(kioskAskingOnce, "issues: supplement_request", "issues: [supplement_request, notice]", 1)
 	w := kioskAfter(t, withNotice, askForPlanAndPhoto)
