@@ -48,6 +48,9 @@ func TestFindingsAsOfInstantIgnoreLaterEventsAndSweeps(t *testing.T) {
 			w.entries[swept-1].Kind != journal.ChildEnded && w.entries[swept-1].Kind != journal.Retracted && rapid.Bool().Draw(r, "not swept") {
 			swept--
 		}
+		if !until.After(w.entries[swept-1].At) { // what is due at the instant of an entry is stored with that entry
+			swept = n
+		}
 		now := w.found(w.entries, until)
 		if diff := cmp.Diff(now, w.found(w.entries[:n], until), cmpopts.EquateEmpty()); diff != "" {
 			r.Fatalf("what happened since makes a difference: %s", diff)
