@@ -215,9 +215,10 @@ func (p *province) read(cases []string) statements {
 	all["look-up"] = map[string]string{
 		"told": dayOrNone(testcity.Deref(lookUp.LastDay)), "outcome": string(lookUp.Outcome), "office": lookUp.District,
 	}
-	// No message tells of a date that has passed, or that depends on the applicant.
+	// No message tells of a date that has passed, or that depends on the applicant. A message that also revokes a request
+	// gives the date only in its text.
 	if message := p.lastMessage(); slices.Contains(message.Topics, view.TopicNewDate) && !lookUp.Late && c.WaitsFor == "" {
-		all["message"] = map[string]string{"told": dayIn(message.Subject)}
+		all["message"] = map[string]string{"told": dayIn(message.Subject + message.Text)}
 	}
 
 	for _, issuer := range cases {
