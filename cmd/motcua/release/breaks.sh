@@ -3,7 +3,7 @@
 # that will be stable in version 1.
 set -euo pipefail
 
-previous=0.12.0 commit=622887a95f18a05ccb2fb35ecc3bac9dc1b1c789
+previous=0.12.0 commit=271d6ff33c816775cfa96f1a1c5ab74138534daf
 
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/../../.."
