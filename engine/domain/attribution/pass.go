@@ -68,7 +68,7 @@ func PassesOf(h *history.History, breakdown func() *Breakdown) Passes {
 	}
 	r.markEmpty()
 
-	all := slices.Concat(r.list, r.endings(), cancellations(h))
+	all := slices.Concat(r.list, r.endings())
 	slices.SortStableFunc(all, func(a, b Pass) int { return cmp.Compare(a.Seq, b.Seq) })
 	return all
 }

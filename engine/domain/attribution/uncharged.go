@@ -143,7 +143,6 @@ func (a *Breakdown) unchargedIn(rows []*Row) (facts Uncharged, explained time.Du
 				facts.Consulted += span.Time
 				explainedInRow += span.Time
 				a.addOpinions(&facts, span)
-			case span.isCancelledWait():
 			case a.isRepeat(span.Visit):
 				repeated += span.Time
 				explainedInRow += span.Time - span.Overrun

@@ -92,7 +92,7 @@ func (s *search) disputingUnits(route []loop.Evidence) (units []string, decision
 	for _, evidence := range route {
 		p := &s.passes()[evidence.Index]
 		switch {
-		case p.Seq < stateBegan, p.Kind == loop.Cancellation:
+		case p.Seq < stateBegan:
 		case p.Kind == loop.Forward:
 			units = append(units, p.By.Unit, p.To[0].Unit)
 			lastForward = p.Seq

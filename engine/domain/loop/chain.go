@@ -80,8 +80,6 @@ func (m *chain) count(pass Pass, party Party) {
 	m.made[habit{party, pass.Kind}]++
 	if pass.IsEmpty {
 		m.empty[habitTo{habit{party, pass.Kind}, pass.To}]++
-	}
-	if pass.followsHolding() {
 		m.held[partyInStep{party, pass.Step}] += pass.heldBy(party)
 	}
 }

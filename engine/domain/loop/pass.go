@@ -56,10 +56,6 @@ const (
 	Transfer   Kind = "transfer"   // to another authority
 	Withdrawal Kind = "withdrawal" // to the applicant, who withdraws it and applies again
 	Refusal    Kind = "refusal"    // to the applicant, who is refused and files the same application again
-
-	// Cancellation is a request for an optional opinion that its asker cancelled while it was unanswered and not yet
-	// due. The durations of such a pass are the wait for that opinion.
-	Cancellation Kind = "cancellation"
 )
 
 // Verdict is the pattern of buck-passing that a [Judgement] reports.
@@ -232,7 +228,7 @@ func (m *chain) partyToJudge(pass Pass) Party {
 // long if it exceeds both half of the step's time budget and [Grace]. For example, if the step allows 64 hours, the
 // total must exceed 32 hours.
 func (m *chain) heldTooLong(party Party, pass Pass) bool {
-	if !pass.followsHolding() || !pass.countsFor(party) {
+	if !pass.IsEmpty || !pass.countsFor(party) {
 		return false
 	}
 
@@ -249,8 +245,7 @@ func (m *chain) heldTooLong(party Party, pass Pass) bool {
 //     document each time would hide a loop.
 //   - The procedure blocked the pass, because the case had been sent back too often.
 //
-// Asking for advice or documents never counts, because one answer may rightly lead to another question. Cancelling a
-// request for advice counts only under the first rule.
+// Asking for advice or documents never counts, because one answer may rightly lead to another question.
 func (m *chain) repeats(party Party, pass Pass) bool {
 	isQuestion := pass.Kind == Advice || pass.Kind == Supplement
 	if isQuestion || !pass.countsFor(party) {
@@ -259,7 +254,7 @@ func (m *chain) repeats(party Party, pass Pass) bool {
 
 	ofKind, same := m.made[habit{party, pass.Kind}], m.empty[habitTo{habit{party, pass.Kind}, pass.To}]
 	twice := pass.IsEmpty && same >= 2 && pass.Kind != Release
-	regardless := (ofKind >= 3 && pass.Kind != Cancellation) || pass.Kind == Blocked
+	regardless := ofKind >= 3 || pass.Kind == Blocked
 	return twice || regardless
 }
 
@@ -285,13 +280,9 @@ func (p Pass) disowns() bool {
 	return p.IsEmpty && (p.Kind == Forward || p.Kind == Transfer || p.Kind == Refusal)
 }
 
-// followsHolding reports whether the time before p counts as holding the case without working on it.
-func (p Pass) followsHolding() bool { return p.IsEmpty && p.Kind != Cancellation }
-
 // countsFor reports whether the given unit or officer can be blamed for p, an act of sending a case away. An officer is
 // responsible for their own passes. A unit is responsible for all passes made in it, except giving the case to a
-// colleague (Release) and cancelling an opinion. Nobody is blamed for refusing an application, because the refusal may
-// have been justified.
+// colleague (Release). Nobody is blamed for refusing an application, because the refusal may have been justified.
 func (p Pass) countsFor(party Party) bool {
 	switch {
 	case p.Kind == Refusal || p.Insists:
@@ -299,8 +290,7 @@ func (p Pass) countsFor(party Party) bool {
 	case party.Officer != "":
 		return p.By == party
 	}
-	// A release leaves the case in its unit, and only the asker answers for a cancellation.
-	return p.By.Unit == party.Unit && p.Kind != Release && p.Kind != Cancellation
+	return p.By.Unit == party.Unit && p.Kind != Release // a release leaves the case in its unit
 }
 
 // heldBy returns how long a party had the case before sending it away, in working time. For an officer that is the
