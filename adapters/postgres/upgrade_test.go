@@ -28,7 +28,9 @@ type olderRelease struct {
 }
 
 // olderReleases ends with this release, which is upgraded by a migration that does nothing but include the functions.
-var olderReleases = []olderRelease{{"0.7.0", 4}, {"0.8.0", 5}, {"0.9.0", 6}, {"0.10.0", 7}, {"0.11.0", 8}, thisRelease}
+var olderReleases = []olderRelease{
+	{"0.7.0", 4}, {"0.8.0", 5}, {"0.9.0", 6}, {"0.10.0", 7}, {"0.11.0", 8}, {"0.12.0", 9}, thisRelease,
+}
 
 var thisRelease = olderRelease{"this release", len(sqlstore.Migrations{FS: migrations}.Files())}
 

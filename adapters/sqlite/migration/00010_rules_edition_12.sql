@@ -1,0 +1,3 @@
+-- Stops release 0.12.0 from writing, even if it is running, because it would decide commands by rules edition 11. That
+-- release checks the version in each transaction, so recording this migration is enough.
+-- Readers do not need this migration.
