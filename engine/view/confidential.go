@@ -17,8 +17,8 @@ type Blocked struct {
 	States []string `json:"states"`
 	// Message names the steps and the excluded officers, and says how the case can go on.
 	Message string `json:"message"`
-	// Event is the transition that passes the case to another authority. It is omitted if the current state has none,
-	// or if the case can reach its result without the blocked steps.
+	// Event passes the case to another authority. It is a transition of the current state, or else "case.refer". It is
+	// omitted if the procedure has no such outcome, or if the case can reach its result without the blocked steps.
 	Event string `json:"event,omitempty"`
 }
 

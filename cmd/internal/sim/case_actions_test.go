@@ -30,7 +30,7 @@ const maxCases = 3
 
 // The built-in events, grouped by the action that sends them. Every other event belongs to the action "transition".
 var (
-	routingEvents = []string{engine.Claim, engine.Release, engine.Assign, engine.Forward, engine.Note, engine.Exclude, engine.Admit, engine.LiftExclusion}
+	routingEvents = []string{engine.Claim, engine.Release, engine.Assign, engine.Forward, engine.Note, engine.Exclude, engine.Admit, engine.LiftExclusion, engine.Refer}
 	leadingEvents = []string{engine.Remind, engine.AskExplanation, engine.Explain, engine.AnswerFinding, engine.AcceptAnswer, engine.ReturnAnswer, engine.Rule}
 )
 

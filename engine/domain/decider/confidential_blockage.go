@@ -22,8 +22,9 @@ type Blockage struct {
 	Officers []string
 	// Closed lists the current step's transitions that are not possible, because they lead only to blocked steps.
 	Closed []*procedure.Transition
-	// WayOut is the transition that passes the case to another authority. It is nil if the current step has no such
-	// transition, or if the case can reach its result without the blocked steps.
+	// WayOut is the transition that passes the case to another authority: the current step's own if somebody can make
+	// it, and otherwise [Referral]. It is nil if there is neither, or if the case can reach its result without the
+	// blocked steps.
 	WayOut *procedure.Transition
 }
 
@@ -71,7 +72,7 @@ func (d *env) blockageFrom(start *procedure.State, excluded []string) *Blockage 
 			blockage.Closed = append(blockage.Closed, trans)
 		}
 	}
-	blockage.WayOut = d.wayOut(start, blockage.Steps)
+	blockage.WayOut = d.wayOut(start, blockage.Steps, excluded)
 	return &blockage
 }
 
@@ -95,9 +96,9 @@ func (d *env) statesFrom(start *procedure.State, blocked []*procedure.State) []*
 }
 
 // wayOut returns the value for [Blockage.WayOut], for a case that is in state.
-func (d *env) wayOut(state *procedure.State, blocked []*procedure.State) *procedure.Transition {
+func (d *env) wayOut(state *procedure.State, blocked []*procedure.State, excluded []string) *procedure.Transition {
 	isResult := func(s *procedure.State) bool { return s.Outcome == procedure.Done }
-	if slices.Contains(blocked, state) || slices.ContainsFunc(d.statesFrom(state, blocked), isResult) {
+	if slices.ContainsFunc(d.statesFrom(state, blocked), isResult) {
 		return nil
 	}
 
@@ -106,11 +107,14 @@ func (d *env) wayOut(state *procedure.State, blocked []*procedure.State) *proced
 		return to != nil && to.Outcome == procedure.Transferred
 	}
 	for _, trans := range state.Transitions {
-		if isManual(trans) && slices.ContainsFunc(trans.Branches, passesOn) {
+		if isManual(trans) && slices.ContainsFunc(trans.Branches, passesOn) && d.hasMaker(state, trans, excluded) {
 			return trans
 		}
 	}
-	return nil
+	if !d.rules().RefersBlockedCases() {
+		return nil
+	}
+	return Referral(d.m)
 }
 
 // isStaffed reports whether the case could get through state without the excluded officers. Somebody must be able to

@@ -32,7 +32,8 @@ func (w *editionWalk) drawEvent(f *walkedCase) string {
 		// A released edition draws only from the commands that it had, or its recorded walks would change.
 		isLater := func(b builtin) bool {
 			return (b.event == journal.EventLift && !w.edition.LiftsExclusions()) ||
-				(b.event == journal.EventReissue && !w.edition.ReissuesAfterHandOver())
+				(b.event == journal.EventReissue && !w.edition.ReissuesAfterHandOver()) ||
+				(b.event == journal.EventRefer && !w.edition.RefersBlockedCases())
 		}
 		return drawOne(w, slices.DeleteFunc(slices.Clone(builtins), isLater)...).event
 	case w.oneIn(40):

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/decider"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
@@ -210,6 +211,9 @@ func (h *History) transitionOf(e *Entry) *procedure.Transition {
 	}
 	if e.Kind == journal.Opened {
 		return h.Machine.Open
+	}
+	if e.Event == journal.EventRefer {
+		return decider.Referral(h.Machine)
 	}
 
 	if state := h.Machine.State(h.Case.State); state != nil {

@@ -289,6 +289,24 @@ func TestAuditorLiftsTheExclusionOfTheOnlyDecider(t *testing.T) {
 	w.pressMain(chair, number, "conclude", onPaper("conclusion"))
 }
 
+func TestReceptionPassesOnADenunciationThatIsAlreadyWithTheExcludedChair(t *testing.T) {
+	w := newDenouncingWard(t)
+	receipt := w.confirm(receptionist, w.get(receptionist, denunciationURL), denunciationForm("Âu Văn Hai", "-"))
+	number := caseNumber.FindStringSubmatch(receipt.text)[1]
+	address := "/cases/" + number
+	w.pressMain(receptionist, number, "propose", nil)
+
+	answers := url.Values{"officer": {"anh"}, "value.reason": {"Liên quan đến Chủ tịch"}}
+	warned := w.confirm(receptionist, w.get(receptionist, address+"?do=exclude_officer"), answers)
+	w.expect(warned, http.StatusConflict, "“Chuyển cơ quan có thẩm quyền giải quyết”")
+	w.confirm(receptionist, warned, answers)
+
+	w.pictures(receptionist, address)
+	w.pressMain(receptionist, number, engine.Refer, url.Values{"value.reason": {"Thuộc thẩm quyền của tỉnh"}})
+	w.expect(w.get(receptionist, address), http.StatusOK, "Đã chuyển cơ quan có thẩm quyền")
+	w.expect(w.get(chair, address), http.StatusNotFound)
+}
+
 func TestDenunciationOfTheChairIsPassedOnInABrowser(t *testing.T) {
 	browsertest.Chromium(t) // skips the test before its fixture is built
 	w := newDenouncingWard(t)

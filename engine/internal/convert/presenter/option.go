@@ -111,6 +111,11 @@ func (c *Case) option(o *decider.Option, needs []procedure.Need) view.Option {
 		doc.PendingWarning = c.pendingWarning(o.Transition, doc.Onward)
 		c.classifyForOpinions(&doc, o.Transition)
 	}
+	if o.Event == journal.EventRefer {
+		if referral := decider.Referral(c.Machine); referral != nil {
+			doc.Ends = []string{c.Machine.State(referral.Branches[0].To).Title.In(c.Lang)}
+		}
+	}
 	// In a ruling, a unit head decides who, if anyone, is to blame for a delay. The form's choices come from c.History,
 	// so omit them if that is not loaded.
 	if decider.IsRuling(c.Machine, c.File, o.Event) && c.History != nil {

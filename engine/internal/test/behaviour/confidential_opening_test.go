@@ -331,3 +331,72 @@ func TestCorrectionThatNamesAnOfficerExcludesThemInItsOwnCommit(t *testing.T) {
 	testcity.Must(t, c.send(id, "bach", engine.Confirm))
 	c.CheckAudit()
 }
+
+func TestDenunciationOfTheChairCanBePassedOnFromEveryStep(t *testing.T) {
+	steps := [][]string{
+		{"hoa", "propose"},
+		{"anh", "accept", "acceptance", engine.OnPaper},
+		{"nhi", "withdrawn_by_denouncer", "reason", "She is afraid"},
+		{"anh", "judge", "reason", "It is serious", "signs_remain", "true"},
+		{"nhi", "report", "report", engine.OnPaper},
+	}
+	for last := range steps {
+		t.Run("after "+steps[last][1], func(t *testing.T) {
+			c := newDenunciations(t)
+			id := c.open(denunciationOf("The chair"))
+			for _, step := range steps[:last+1] {
+				testcity.Must(t, c.send(id, step[0], step[1], step[2:]...))
+			}
+			refer := func(by string) error { return c.send(id, by, engine.Refer, "reason", "The province decides") }
+			if err := refer("hoa"); !errors.Is(err, errs.ErrRefused) {
+				t.Fatalf("passing on a case that the chair can decide gave %v", err)
+			}
+
+			testcity.Must(t, c.send(id, "hoa", engine.Exclude, "officer", "anh", "reason", "It is about him"))
+			if got := testcity.Deref(c.CaseOf("ward", id).Blocked).Event; got != engine.Refer {
+				t.Errorf("the way out is %q", got)
+			}
+			for _, outsider := range []string{"anh", "khue"} {
+				if refer(outsider) == nil {
+					t.Fatalf("%s passed the case on", outsider)
+				}
+			}
+
+			testcity.Must(t, refer("hoa"))
+			got := c.CaseOf("ward", id)
+			if got.State != "transferred" || got.Outcome != view.OutcomeTransferred || got.Result.Running {
+				t.Errorf("the case is in %q with the outcome %q and the due date %+v", got.State, got.Outcome, got.Result)
+			}
+			notice, err := c.AsOfficer("ward", "hoa").Slip(t.Context(), engine.SlipQuery{Case: id, Kind: view.SlipNotice})
+			testcity.Must(t, err)
+			if want := "Thông báo: Chuyển cơ quan có thẩm quyền giải quyết"; notice.Title != want {
+				t.Errorf("the notice has the title %q, want %q", notice.Title, want)
+			}
+			c.wantHidden(id, "anh")
+			c.CheckAudit()
+		})
+	}
+}
+
+func TestReferralIsNotOfferedBesideTheProceduresOwnWayOut(t *testing.T) {
+	c := newDenunciations(t)
+	id := c.open(denunciationOf("The chair", "anh"))
+	if err := c.send(id, "hoa", engine.Refer, "reason", "The province decides"); !errors.Is(err, errs.ErrRefused) {
+		t.Errorf("the referral gave %v", err)
+	}
+	testcity.Must(t, c.send(id, "hoa", "not_competent", "reason", "The province decides"))
+}
+
+func TestMistakenReferralIsReopenedAtItsStep(t *testing.T) {
+	c := newDenunciations(t)
+	id := c.open(denunciationOf("The chair"))
+	testcity.Must(t, c.send(id, "hoa", "propose"))
+	testcity.Must(t, c.send(id, "hoa", engine.Exclude, "officer", "anh", "reason", "It is about him"))
+	testcity.Must(t, c.send(id, "hoa", engine.Refer, "reason", "The province decides"))
+
+	testcity.Must(t, c.send(id, "hoa", engine.Reopen, "reason", "It is about a namesake"))
+	testcity.Must(t, c.send(id, "kien", engine.Confirm))
+	testcity.Must(t, c.send(id, "khue", engine.LiftExclusion, "officer", "anh", "reason", "It does not concern him"))
+	testcity.Must(t, c.send(id, "anh", "accept", "acceptance", engine.OnPaper))
+	c.CheckAudit()
+}
