@@ -120,7 +120,7 @@ func (f *Field) isMissing() bool { return f.Need == Required && !f.Filled }
 //
 // An option has a Refusal if the actor may not choose it, or if its input is invalid. Once all required fields are
 // filled in, Forms also makes a dry run of the command, and reports any refusal in the same way. A refusal is never
-// returned as the error.
+// returned as the error. If only some forms cannot be built, Forms returns the other options and [FormErrors].
 //
 // cmd may hold input for several forms at once. Each form ignores the values and documents meant for the others, but
 // the command that is finally submitted must leave them out. A transition's form uses cmd.Officer only if cmd.Event
@@ -143,14 +143,36 @@ func Forms(
 	}
 	builder.now = calendar.Later(calendar.Truncate(now), builder.c.At)
 
-	options := builder.options(cmd)
-	for i := range options {
-		if err := builder.fill(&options[i], cmd); err != nil {
-			return nil, err
+	all := builder.options(cmd)
+	options := all[:0]
+	var failed FormErrors
+	for i := range all {
+		if err := builder.fill(&all[i], cmd); err != nil {
+			failed = append(failed, FormError{Title: all[i].Title, Err: err})
+			continue
 		}
+		options = append(options, all[i])
 	}
-	return options, nil
+
+	switch {
+	case failed == nil:
+		return options, nil
+	case len(options) == 0:
+		return nil, failed[0].Err
+	}
+	return options, failed
 }
+
+// FormError says why [Forms] could not build the form of the option with the given Title.
+type FormError struct {
+	Title i18n.Text
+	Err   error
+}
+
+// FormErrors lists the options that [Forms] has left out. It is never empty.
+type FormErrors []FormError
+
+func (all FormErrors) Error() string { return all[0].Err.Error() }
 
 // formBuilder holds the arguments of one call to [Forms], and a Decision that is reused for each form.
 type formBuilder struct {

@@ -119,6 +119,7 @@ func (r *Reader) Describe(ctx context.Context, stored txn.StoredCase) (*presente
 		Head:     stored.Head,
 		ETag:     stored.ETag,
 		Now:      r.At,
+		Log:      r.Config.Log,
 	}
 	return described, err
 }

@@ -119,7 +119,7 @@ func (c *Case) option(o *decider.Option, needs []procedure.Need) view.Option {
 	// In a ruling, a unit head decides who, if anyone, is to blame for a delay. The form's choices come from c.History,
 	// so omit them if that is not loaded.
 	if decider.IsRuling(c.Machine, c.File, o.Event) && c.History != nil {
-		c.addRulingChoices(&doc)
+		c.Derive(PartBreakdown, func() { c.addRulingChoices(&doc) })
 	}
 	return doc
 }

@@ -32,11 +32,16 @@ func (p *province) closeOn(day calendar.Date) {
 // HTTP API print what those calls return.
 func (p *province) checkOpens(number, officer string) {
 	p.t.Helper()
-	p.show(number)
+	if missing := p.show(number).Missing; len(missing) > 0 {
+		p.t.Fatalf("the operator is told %+v", missing)
+	}
 
-	_, err := p.As(view.Identity{District: wardOf(number), Officer: officer}).Case(p.t.Context(), number)
+	c, err := p.As(view.Identity{District: wardOf(number), Officer: officer}).Case(p.t.Context(), number)
 	if !errors.Is(err, errs.ErrNotFound) {
 		p.must(err)
+	}
+	if len(c.Missing) > 0 {
+		p.t.Fatalf("%s is told %+v", officer, c.Missing)
 	}
 }
 

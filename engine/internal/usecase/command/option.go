@@ -3,6 +3,7 @@ package command
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -411,8 +412,12 @@ func (s *submission) forms(subject *presenter.Case) ([]decider.Option, error) {
 	// As for a real command, include a configuration change that was recorded at this exact instant.
 	now := directory.AfterLastRecord(state, s.now)
 	options, err := decider.Forms(subject.Machine, state, state.Timeline, subject.File, cmd, now)
-	if err != nil {
+	failed, isPartial := errors.AsType[decider.FormErrors](err)
+	if err != nil && !isPartial {
 		return nil, err
+	}
+	for _, form := range failed {
+		subject.LeaveOutAction(form.Title, form.Err)
 	}
 
 	// If the actor may not make the ruling, have the refusal say which unit head can.

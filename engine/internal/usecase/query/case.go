@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/apicall"
 	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
@@ -64,17 +63,15 @@ func (c reader) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDet
 	if err := c.Read.AddParts(ctx, described); err != nil {
 		return doc, err
 	}
-	if err := c.Read.AddOthers(ctx, described); err != nil {
+	described.Derive(presenter.PartBreakdown, func() { err = c.Read.AddOthers(ctx, described) })
+	if err != nil {
 		return doc, err
 	}
 	described.EarlierCases = c.readChain(ctx, described.File)
 	described.Places = c.placeTitles(ctx, described)
-	doc, err = described.Detail()
-	if err != nil { // a due date could not be computed from the calendar
-		return doc, errs.Invalid(err)
-	}
+	doc = described.Detail()
 
-	doc.Next, err = command.NextTransitions(ctx, c.Call, described)
+	described.Derive(presenter.PartActions, func() { doc.Next, err = command.NextTransitions(ctx, c.Call, described) })
 	if err != nil {
 		return doc, err
 	}
@@ -86,8 +83,8 @@ func (c reader) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDet
 	}
 	// A ruling is a head's decision to excuse a delay or to blame a unit for it. Show the possible rulings in the time
 	// breakdown only if the caller may make a ruling now.
-	if slices.ContainsFunc(doc.Next, isPossibleRuling) {
-		described.OfferRulings(doc.Breakdown, c.Who.Actor())
+	if doc.Breakdown != nil && slices.ContainsFunc(doc.Next, isPossibleRuling) {
+		described.Derive(presenter.PartBreakdown, func() { described.OfferRulings(doc.Breakdown, c.Who.Actor()) })
 	}
 	doc.Documents, err = c.documents(ctx, described)
 	if err != nil {
@@ -95,6 +92,7 @@ func (c reader) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDet
 	}
 
 	err = c.addOfficeDetail(ctx, &doc, described, key)
+	doc.Missing = described.Missing
 	return doc, err
 }
 

@@ -22,7 +22,8 @@ func (c reader) hideStaffing(ctx context.Context, doc *view.CaseDetail, describe
 	// The time breakdown, the full timeline and the children's Vacant and IsDeferred flags reveal leave or vacant
 	// posts. A pending correction names the heads who may confirm it.
 	doc.Breakdown = nil
-	doc.Timeline = described.TimelineWithoutStaff(&doc.Case)
+	doc.Timeline = view.Timeline{}
+	described.Derive(presenter.PartTimeline, func() { doc.Timeline = described.TimelineWithoutStaff(&doc.Case) })
 	doc.Pending = nil
 	for i := range doc.Children {
 		doc.Children[i].Breakdown = nil
