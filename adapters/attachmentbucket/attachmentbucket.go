@@ -222,11 +222,15 @@ func (b *Bucket) Attach(ctx context.Context, name string) error {
 	if _, err := b.statContent(ctx, name); err != nil {
 		return err
 	}
-	return b.remove(ctx, b.markKey(name))
+	if err := b.remove(ctx, b.markKey(name)); err == nil {
+		return nil
+	}
+	// The marker is empty, so a version of it that stays harms nobody, and must not fail the upload.
+	return unavailable(b.client.RemoveObject(ctx, b.name, b.markKey(name), minio.RemoveObjectOptions{}))
 }
 
 // Remove implements [store.Attachments]. It deletes the attachment permanently, including all its versions in a
-// versioned bucket.
+// versioned bucket. It fails if the server has versions but does not list or delete them.
 func (b *Bucket) Remove(ctx context.Context, name string) error {
 	if err := store.CheckAttachmentName(name); err != nil {
 		return err
@@ -244,17 +248,8 @@ func (b *Bucket) Remove(ctx context.Context, name string) error {
 // the ID "null".
 func (b *Bucket) remove(ctx context.Context, key string) error {
 	// Finish the listing first, because each page continues from a version of the previous page.
-	var versions []string
-	options := minio.ListObjectsOptions{Prefix: key, Recursive: true, WithVersions: true}
-	for version := range b.client.ListObjectsIter(ctx, b.name, options) {
-		if version.Err != nil {
-			return unavailable(version.Err)
-		}
-		if version.Key == key {
-			versions = append(versions, version.VersionID)
-		}
-	}
-	if err := ctx.Err(); err != nil { // a cancelled listing ends early without an error
+	versions, err := b.versionsOf(ctx, key)
+	if err != nil {
 		return unavailable(err)
 	}
 
@@ -265,6 +260,26 @@ func (b *Bucket) remove(ctx context.Context, key string) error {
 		}
 	}
 	return nil
+}
+
+// versionsOf returns the IDs of an object's versions and delete markers, newest first. A server that answers
+// NotImplemented has no versions. The only ID is then "", which stands for the object itself.
+func (b *Bucket) versionsOf(ctx context.Context, key string) (ids []string, err error) {
+	isFirst := true
+	options := minio.ListObjectsOptions{Prefix: key, Recursive: true, WithVersions: true}
+	for version := range b.client.ListObjectsIter(ctx, b.name, options) {
+		if isFirst && minio.ToErrorResponse(version.Err).Code == minio.NotImplemented {
+			return []string{""}, nil
+		}
+		if version.Err != nil {
+			return nil, version.Err
+		}
+		if version.Key == key {
+			ids = append(ids, version.VersionID)
+		}
+		isFirst = false
+	}
+	return ids, ctx.Err() // a cancelled listing ends early without an error
 }
 
 // Unattached implements [store.Attachments]. It returns the names of the uploads that were stored before the given time

@@ -3,6 +3,7 @@ package attachmentbucket
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -79,5 +80,76 @@ func TestRemoveDeletesEveryVersionEvenUnderDeleteMarkers(t *testing.T) {
 	must(t, b.Remove(t.Context(), name))
 	if !slices.Equal(bucket.versions, []version{unrelated}) {
 		t.Errorf("the bucket still has %v", bucket.versions)
+	}
+}
+
+// refusingBucket stores objects without versions, and answers every listing of versions with an S3 error.
+type refusingBucket struct {
+	status int
+	code   string
+	// afterOnePage delays the error until the second page of a listing.
+	afterOnePage bool
+
+	mu   sync.Mutex
+	keys map[string]bool
+}
+
+func (b *refusingBucket) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	query := r.URL.Query()
+	switch {
+	case query.Has("versions") && b.afterOnePage && !query.Has("key-marker"):
+		fmt.Fprint(w, `<ListVersionsResult><IsTruncated>true</IsTruncated><NextKeyMarker>other</NextKeyMarker>
+			<Version><Key>other</Key><VersionId>1</VersionId></Version></ListVersionsResult>`)
+	case query.Has("versions") || query.Has("versionId"):
+		w.WriteHeader(b.status)
+		fmt.Fprintf(w, "<Error><Code>%s</Code></Error>", b.code)
+	case r.Method == http.MethodPut:
+		b.keys[r.URL.Path] = true
+	case r.Method == http.MethodDelete:
+		delete(b.keys, r.URL.Path)
+		w.WriteHeader(http.StatusNoContent)
+	case b.keys[r.URL.Path]:
+		w.Header().Set("Last-Modified", "Mon, 02 Mar 2026 08:00:00 GMT")
+	default:
+		w.WriteHeader(http.StatusNotFound)
+	}
+}
+
+func TestUploadNeedsNoVersionsAndErasureOnlyIfTheServerHasThem(t *testing.T) {
+	for _, test := range []struct {
+		name      string
+		bucket    *refusingBucket
+		wantError error // of the erasure
+	}{
+		{"no versions", &refusingBucket{status: 501, code: "NotImplemented"}, nil},
+		{"no permission", &refusingBucket{status: 403, code: "AccessDenied"}, store.ErrUnavailable},
+		{"another error", &refusingBucket{status: 405, code: "MethodNotAllowed"}, store.ErrUnavailable},
+		{"no second page", &refusingBucket{status: 501, code: "NotImplemented", afterOnePage: true}, store.ErrUnavailable},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			test.bucket.keys = map[string]bool{}
+			server := httptest.NewServer(test.bucket)
+			defer server.Close()
+			b, err := New("s3://papers?region=here&endpoint="+server.URL, func(string) string { return "invented" })
+			must(t, err)
+
+			name := strings.Repeat("d4", 32)
+			must(t, b.Put(t.Context(), func(io.Writer) (string, error) { return name, nil }))
+			must(t, b.Attach(t.Context(), name))
+			if len(test.bucket.keys) != 1 {
+				t.Errorf("after the upload, the bucket holds %v; want only the content", test.bucket.keys)
+			}
+
+			err = b.Remove(t.Context(), name)
+			if !errors.Is(err, test.wantError) {
+				t.Errorf("Remove returns %v; want %v", err, test.wantError)
+			}
+			if isGone := len(test.bucket.keys) == 0; isGone != (test.wantError == nil) {
+				t.Errorf("after Remove returned %v, the bucket holds %v", err, test.bucket.keys)
+			}
+		})
 	}
 }
