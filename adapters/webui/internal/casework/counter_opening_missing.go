@@ -39,9 +39,38 @@ var errMissingAndEarlier = &errs.Error{
 	Message: i18n.T("missing documents cannot be requested while an earlier time of receipt is entered; clear that field and request the documents, then correct the time of receipt on the case's page"),
 }
 
+var errDeclineUnclear = &errs.Error{
+	Kind:    errs.ErrInvalid,
+	Message: i18n.T("nothing was recorded yet, because you have written a reason for declining; to decline, press “Decline and print the refusal”; to receive the application, first delete that reason"),
+}
+
+var errRequestUnclear = &errs.Error{
+	Kind:    errs.ErrInvalid,
+	Message: i18n.T("nothing was recorded yet, because you have written a reason for requesting documents; to request them, untick them and press “Ask for what is missing”; to receive the application, first delete that reason"),
+}
+
+// checkAnswerMeant returns an error if the clerk has written the reason for one answer to the applicant, but has sent
+// the form with the button of another. Enter does that, because it presses the first button, which accepts.
+func checkAnswerMeant(req *ui.Request) error {
+	form := req.R.PostForm
+	switch {
+	case form.Has(declineButton):
+		return nil
+	case strings.TrimSpace(form.Get(declineReasonField)) != "":
+		return errDeclineUnclear
+	case hasOwnMissingReason(req) && !form.Has(askForMissingButton):
+		return errRequestUnclear
+	}
+	return nil
+}
+
 // answerAtOpening amends the command that opens a case, if the clerk has pressed the button that asks for missing
 // documents or the one that declines the application. It returns the slip to print then, and otherwise "".
 func answerAtOpening(req *ui.Request, opening *engine.Opening) (view.SlipKind, error) {
+	if err := checkAnswerMeant(req); err != nil {
+		return "", err
+	}
+
 	form := req.R.PostForm
 	if !form.Has(askForMissingButton) && !form.Has(declineButton) {
 		return "", nil
@@ -106,7 +135,14 @@ func askForMissing(opening *engine.Opening, lacks []string, form url.Values) err
 // that the user has posted, or else a standard sentence.
 func missingReason(req *ui.Request) string {
 	typed := strings.TrimSpace(req.R.PostFormValue(missingReasonField))
-	return cmp.Or(typed, req.Tr("The application lacks required documents"))
+	return cmp.Or(typed, standardMissingReason.In(req.Lang))
+}
+
+var standardMissingReason = i18n.T("The application lacks required documents")
+
+// hasOwnMissingReason reports whether the clerk has replaced the standard reason on a request for missing documents.
+func hasOwnMissingReason(req *ui.Request) bool {
+	return missingReason(req) != standardMissingReason.In(req.Lang)
 }
 
 // missingDocuments returns the names of the required documents that are missing from the posted application form. A

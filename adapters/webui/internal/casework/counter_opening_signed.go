@@ -152,7 +152,9 @@ func checkSignature(req *ui.Request, name string, signature url.Values) error {
 		return ui.BadRequest(errSignature, "for a paper that was signed and handed over earlier, enter both when it was received and who signed it")
 	case len(signature) == 0:
 		return nil
-	case form.Has(askForMissingButton):
+	case form.Has(declineButton):
+		return ui.BadRequest(errSignature, "an application that is declined cannot also be signed; empty the part about the signature")
+	case form.Has(askForMissingButton), form.Has(askForOtherButton):
 		return ui.BadRequest(errSignature, "a case that lacks documents cannot be ended; empty the part about the signature")
 	case !signature.Has(forms.ValuePrefix + procedure.SignedBy):
 		return ui.BadRequest(errSignature, "enter who signed the paper, or empty the part about the signature")

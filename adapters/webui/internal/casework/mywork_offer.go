@@ -20,6 +20,11 @@ type bulkOffer struct {
 	Units    []view.Choice // the units to which the cases can be forwarded
 }
 
+// HasChoice reports whether there is more than one action to choose from.
+func (o bulkOffer) HasChoice() bool {
+	return len(o.Events)+ui.Btoi(len(o.Officers) > 0)+ui.Btoi(len(o.Units) > 0) > 1
+}
+
 // offerOf returns the actions that the user can apply to c when several cases are selected at once.
 //
 // The second result is the ID of the absent officer for whom the user would act, or "" if they act for themselves. The
