@@ -109,8 +109,14 @@ func (c *call) createInvitation(
 		Body struct {
 			Officer  string `json:"officer" minLength:"1" maxLength:"128" doc:"The id of the officer" example:"binh"`
 			District string `json:"district,omitempty" maxLength:"64" doc:"The officer's district; defaults to the caller's"`
+			Reset    bool   `json:"reset,omitempty" doc:"Also end the officer's sessions, password, authenticator and tokens at once, as after the loss of a phone"`
 		}
 	},
 ) (doc authview.Invitation, err error) {
-	return c.Access.As(c.caller, c.lang).Invite(c.ctx(), in.Body.District, in.Body.Officer, c.baseURL(c.r))
+	client := c.Access.As(c.caller, c.lang)
+	issue := client.Invite
+	if in.Body.Reset {
+		issue = client.Reset
+	}
+	return issue(c.ctx(), in.Body.District, in.Body.Officer, c.baseURL(c.r))
 }

@@ -249,7 +249,9 @@ const NounToken errs.Noun = "token"
 // Invite creates a single-use link with which an officer can set or reset a password. The server parameter is the base
 // URL for the link. The link is valid for seven days, or for three days if the officer already has a password.
 //
-// Earlier invitations for the officer are cancelled. An existing password stays valid until the link is used.
+// Earlier invitations for the officer are cancelled. An existing password stays valid until the link is used, so nobody
+// is locked out; [Client.Reset] ends it at once. An officer who has a password is signed out everywhere, unless they
+// need the link to set up a second factor for a new post.
 func (c *Client) Invite(ctx context.Context, district, officer, server string) (authview.Invitation, error) {
 	district = cmp.Or(district, c.who.District)
 	if err := c.engine.InDistrict(district).Can(ctx, auth.OpPasswordReset, officer); err != nil {
@@ -273,6 +275,9 @@ func (c *Client) Invite(ctx context.Context, district, officer, server string) (
 	// Delete the earlier invitations only after storing the new one, so that they stay valid if issuing fails.
 	isEarlier := func(other *grant) bool { return other.Officer == officer && other.name != invitation.name }
 	if err := c.access.deleteGrants(ctx, kv.Invitation, district, isEarlier); err != nil {
+		return authview.Invitation{}, err
+	}
+	if err := c.access.signOutIfReplaced(ctx, invitation.identity(), needsFactor); err != nil {
 		return authview.Invitation{}, err
 	}
 

@@ -24,6 +24,7 @@
 //   - Revoking a token, signing out, setting a new password and ending a post all take effect with the next request, on
 //     every node. An officer who leaves and later returns needs a new password and new tokens. A token lasts at most a
 //     year.
+//   - [Client.Reset] ends an officer's sessions, password, second factor and tokens in the same way.
 //   - Setting, changing or removing an officer's login ends that officer's sessions, tokens and invitations in the same
 //     way. It also ends the invitations and the services' tokens that the officer issued.
 //   - A session that was started with only a password is rejected while its officer has a post that requires a second

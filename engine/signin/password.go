@@ -58,6 +58,10 @@ func (a *Access) loadCredentials(ctx context.Context, who view.Identity) (creden
 		return credentials{}, err
 	}
 
+	if stored.Key == nil { // see Client.Reset
+		return credentials{}, errUnauthenticated()
+	}
+
 	hasServed, err := a.hasServedSince(ctx, who.District, who.Officer, stored.Since)
 	if err != nil {
 		return credentials{}, err
@@ -611,13 +615,12 @@ func (a *Access) saveCredentials(ctx context.Context, who view.Identity, passwor
 
 	// Delete the invitations first, so that a failure cannot leave the new password stored while its link is still
 	// usable.
-	isTheirs := func(g *grant) bool { return g.Officer == who.Officer }
-	if err := a.deleteGrants(ctx, kv.Invitation, who.District, isTheirs); err != nil {
+	if err := a.deleteGrantsOf(ctx, kv.Invitation, who); err != nil {
 		return err
 	}
 	if err := kv.Credentials.Put(ctx, a.items, who.District, who.Officer, stored); err != nil {
 		return err
 	}
 	// Delete the sessions last, to include any session that was started with the old password during the steps above.
-	return a.deleteGrants(ctx, kv.Session, who.District, isTheirs)
+	return a.deleteGrantsOf(ctx, kv.Session, who)
 }

@@ -174,7 +174,7 @@ func (w *wardStory) colleagueLeaves() {
 
 func (w *wardStory) forgetPassword() {
 	w.admin.Open(w.started["url"] + "/admin/invitation?officer=mydt")
-	w.admin.Submit("In phiếu mời")
+	w.admin.Submit("Cấp lại và in phiếu mời")
 	w.takeSlips()
 	w.acceptInvitation("mydt")
 	w.desk.Expect("Đỗ Thị My")

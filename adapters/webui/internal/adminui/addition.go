@@ -69,7 +69,7 @@ func (c *change) usedIDs(past adminview.ConfigLogHistory) func(string) bool {
 func (c *change) showRepeated(page *changePage) error {
 	page.Notice = &ui.Banner{Text: c.Tr("Already added: %s.", c.repeated)}
 	if id := c.Posted.Get("added"); c.district.Names[id] != "" {
-		page.InviteURL = c.url("/admin/invitation", "officer", id)
+		page.InviteURL = c.url("/admin/invitation", "officer", id, onlyInviteParam, "1")
 	}
 	return c.Render(http.StatusOK, "adminui/changed.html", page)
 }

@@ -224,7 +224,7 @@ func (a *Administration) InviteAdministrators() error {
 	report := a.ShowProgress(a.Tr("Invitations"))
 	var all []invitationSlip
 	for i, district := range survey.Waiting {
-		slips, err := a.issueSlips(district.id, district.administrators)
+		slips, err := a.issueSlips((*signin.Client).Invite, district.id, district.administrators)
 		if err != nil {
 			return err
 		}

@@ -259,3 +259,24 @@ func TestPreviewOfAMoveNamesTheRoleThatTheNewUnitNeeds(t *testing.T) {
 	act.expect(page, http.StatusOK, `name="confirm"`)
 	act.expectNone(page, warning)
 }
+
+func TestResetPageEndsSessionAndPasswordButReprintedInvitationLocksNobodyOut(t *testing.T) {
+	act, _ := newAdministered(t)
+	access := act.enrol("binh")
+	binh := signin.Credentials{District: "xa-a", Login: "binh", Password: "ngựa đúng pin ghim"}
+
+	act.expect(act.post("khoa", "/admin/invitation?officer=binh&invite=1", nil), http.StatusOK, "/password?invitation=")
+	phone, _, err := access.SignIn(t.Context(), binh)
+	act.check(err)
+
+	slip := act.post("khoa", "/admin/invitation?officer=binh", nil)
+	act.expect(slip, http.StatusOK, "đã được đăng xuất")
+	if _, err := access.AuthenticateSession(t.Context(), phone); err == nil {
+		t.Error("the phone's session still works")
+	}
+	if _, _, err := access.SignIn(t.Context(), binh); err == nil {
+		t.Error("the old password still works")
+	}
+	_, err = access.SetPassword(t.Context(), invitationSecret.FindStringSubmatch(slip.text)[1], "", "một mật khẩu khác hẳn", "")
+	act.check(err)
+}
