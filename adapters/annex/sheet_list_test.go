@@ -142,7 +142,7 @@ func TestDittoCellInProcedureListTakesValueOfCellAbove(t *testing.T) {
 func TestHandWrittenProcedureAmendedFromListCitesLegalDecisionGivenToImport(t *testing.T) {
 	file, err := os.ReadFile(testenv.Root(t) + "/procedures/catalogue/house-construction-permit.yaml")
 	must(t, err)
-	file = source.WriteCells(file, map[string]string{"legal.decision": "20/QĐ-UBND", "legal.from": "2026-01-05"})
+	file = source.WriteCells(file, map[string]string{"legal.decision": "20/QĐ-UBND", "legal.from": "2026-01-05"}, i18n.VI)
 	const list = printedHeading + "1;1.013225;Cấp giấy phép xây dựng;;;120.000 đồng\n"
 
 	for decision, want := range map[string][2]string{

@@ -18,8 +18,8 @@ type Cells struct {
 	Name, Title string
 	// Version and Fee hold the keys "version" and "fee". Decision and From hold "legal.decision" and "legal.from".
 	Version, Fee, Decision, From Cell
-	// HasFeeFormula reports whether the fee is computed. Changing Fee removes that formula.
-	HasFeeFormula bool
+	// OtherFee is the fee in the language that the form does not show. Its value is "" unless the file has both.
+	OtherFee Cell
 	// Timers holds the time limits of the timers, and States holds the time limits of the states. Both are in file
 	// order.
 	Timers, States []LimitCell
@@ -79,8 +79,7 @@ func ReadCells(text []byte, lang i18n.Lang) *Cells {
 		From:     cell("legal.from", root.get("legal").get("from")),
 		Timers:   limitCells(root, "timers", lang),
 		States:   limitCells(root, "states", lang),
-
-		HasFeeFormula: feeFormula(root) != "",
+		OtherFee: Cell{Path: "fee.other", Value: otherFee(root, lang)},
 	}
 }
 
@@ -88,11 +87,11 @@ func ReadCells(text []byte, lang i18n.Lang) *Cells {
 // key of values is the Path of a [Cell] from [ReadCells]. Cells that are not in values stay unchanged.
 //
 // An empty value for "fee", "legal.decision" or "legal.from" removes that key from the file. An empty time limit is
-// written as it is, so that the linter reports it. Changing a bilingual text replaces both languages.
+// written as it is, so that the linter reports it. A bilingual text changes only in lang.
 //
 // The result keeps the file's comments but not its spacing. The original text is returned if no value changes, or if
 // ReadCells cannot read the file.
-func WriteCells(text []byte, values map[string]string) []byte {
+func WriteCells(text []byte, values map[string]string, lang i18n.Lang) []byte {
 	r, root := parseYAML("", text)
 	if root == nil || len(r.diagnostics) > 0 || !fitsCells(root) {
 		return text
@@ -104,20 +103,20 @@ func WriteCells(text []byte, values map[string]string) []byte {
 		putAmount(root, "version", version)
 	}
 	if fee, ok := values["fee"]; ok {
-		putFee(root, fee)
+		putFeeCells(root, fee, values["fee.other"], lang)
 	}
 
 	legal := cmp.Or(root.get("legal"), &node{kind: mapNode})
 	for _, key := range []string{"decision", "from"} {
 		if value, ok := values["legal."+key]; ok {
-			putText(legal, key, value)
+			putWording(legal, key, value, lang)
 		}
 	}
 	root.putMap("legal", legal)
 
 	for _, limit := range slices.Concat(limitCells(root, "timers", i18n.EN), limitCells(root, "states", i18n.EN)) {
 		if value, ok := values[limit.Path]; ok {
-			putLimit(limit.node, value)
+			putLimit(limit.node, rewordedLimit(bothLanguages(limit.node), value, lang))
 		}
 	}
 

@@ -27,7 +27,7 @@ func loadShipped(t *testing.T, name string) []byte {
 func cellValues(text []byte, lang i18n.Lang) map[string]string {
 	cells := source.ReadCells(text, lang)
 	values := map[string]string{}
-	for _, cell := range []source.Cell{cells.Version, cells.Fee, cells.Decision, cells.From} {
+	for _, cell := range []source.Cell{cells.Version, cells.Fee, cells.OtherFee, cells.Decision, cells.From} {
 		values[cell.Path] = cell.Value
 	}
 	for _, limit := range slices.Concat(cells.Timers, cells.States) {
@@ -48,7 +48,7 @@ func TestWritingBackUneditedCellsLeavesShippedProcedureFilesUnchanged(t *testing
 		}
 
 		for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
-			if written := source.WriteCells(text, cellValues(text, lang)); !bytes.Equal(written, text) {
+			if written := source.WriteCells(text, cellValues(text, lang), lang); !bytes.Equal(written, text) {
 				t.Errorf("%s changes when its cells in %s are written back:\n%s", name, lang, written)
 			}
 		}
@@ -64,13 +64,14 @@ func TestWriteCellsChangesOnlyTheGivenValues(t *testing.T) {
 
 	changes := map[string]string{
 		"fee":                        "",
+		"fee.other":                  "",
 		"legal.decision":             "5/QĐ-UBND: #2",
 		"legal.from":                 "2027-07-01",
 		"timers.acceptance.within":   "", // a mistake, which must stay in its cell
 		"timers.resolution.within.1": "40 ngày",
 		"timers.resolution.within.2": "25",
 	}
-	written := source.WriteCells(text, changes)
+	written := source.WriteCells(text, changes, i18n.VI)
 	maps.Copy(want, changes)
 	got := cellValues(written, i18n.VI)
 	for path := range want {
@@ -91,7 +92,7 @@ func TestReadCellsReturnsNilAndWriteCellsChangesNothingIfYAMLHasDuplicateKey(t *
 	if source.ReadCells(text, i18n.EN) != nil {
 		t.Error("a file with a repeated key has cells")
 	}
-	if !bytes.Equal(source.WriteCells(text, map[string]string{"fee": "1"}), text) {
+	if !bytes.Equal(source.WriteCells(text, map[string]string{"fee": "1"}, i18n.VI), text) {
 		t.Error("a file with a repeated key was rewritten")
 	}
 }
@@ -104,7 +105,7 @@ func TestWriteCellsKeepsDatedLimitsAndLeftOutDays(t *testing.T) {
 	values := cellValues(text, i18n.VI)
 	values["timers.public.within"] = "28 ngày"
 
-	written := source.WriteCells(text, values)
+	written := source.WriteCells(text, values, i18n.VI)
 	_, got, _ := source.Procedure("objection.yaml", written, nil)
 	_, want, _ := source.Procedure("objection.yaml", bytes.Replace(text, []byte("21 days"), []byte("28 days"), 1), nil)
 	if !reflect.DeepEqual(got, want) {
@@ -121,7 +122,7 @@ func TestEditorKeepsRemindersThatRepeat(t *testing.T) {
 		values := cellValues(text, i18n.VI)
 		values["version"] = "2"
 
-		written := source.WriteCells(text, values)
+		written := source.WriteCells(text, values, i18n.VI)
 		want := source.Read(text).Definition
 		if want.Version = 2; !reflect.DeepEqual(source.Read(written).Definition, want) {
 			t.Errorf("more than the version has changed:\n%s", written)

@@ -46,7 +46,9 @@ func (d *Details) Apply(published []byte, version int) Amendment {
 	}
 	var lost []i18n.Text
 	if d.Fee != "" {
-		lost = putFee(file, d.Fee)
+		oldFee := bothLanguages(file.get("fee"))
+		putFee(file, d.Fee)
+		lost = dropFeeFormula(file, oldFee)
 	}
 	if len(d.Documents) > 0 {
 		spellOutNeeds(file, published)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/domain/source"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -14,7 +15,7 @@ func TestFeeThatIsTypedInTheEditorIsAnAmountUnlessItIsNegative(t *testing.T) {
 		"2.000 đồng/trang": "2.000 đồng/trang", "-2.000 đồng mỗi trang": "-2.000 đồng mỗi trang",
 		"-5": "", "-5.000 đồng": "",
 	} {
-		text := source.WriteCells(loadShipped(t, "certified-copy"), map[string]string{"fee": typed})
+		text := source.WriteCells(loadShipped(t, "certified-copy"), map[string]string{"fee": typed}, i18n.VI)
 		machine, _, diags := source.Lint("copy.yaml", text, procedures.Load)
 		isNegative := slices.ContainsFunc(diags, func(d source.Diagnostic) bool { return d.Code == "C78" && d.Line > 0 })
 		switch {

@@ -10,6 +10,30 @@ import (
 
 // This file keeps the formulas of a procedure file true when the editor or an import changes the file.
 
+// Fee is what a procedure file says about its fee. Either field may be empty.
+type Fee struct {
+	Text    i18n.Text // the key "fee"
+	Formula string    // the formula of the field fee_due
+}
+
+// ReadFee returns the fee of a procedure file, which need not compile.
+func ReadFee(text []byte) Fee {
+	_, root := parseYAML("", text)
+	return Fee{Text: bothLanguages(root.get("fee")), Formula: feeFormula(root)}
+}
+
+// WithoutFeeFormula returns a procedure file without the formula of its field fee_due, so that officers enter the
+// amount. A file that has no such formula, or is not valid YAML, is returned unchanged.
+func WithoutFeeFormula(text []byte) []byte {
+	r, root := parseYAML("", text)
+	if len(r.diagnostics) > 0 || feeFormula(root) == "" {
+		return text
+	}
+	notes := commentsOf(root, r.lines)
+	root.get("data").get(procedure.FeeDue).put("computed", nil)
+	return []byte(notes.file(root))
+}
+
 // feeFormula returns the formula of the field fee_due in the procedure file root, or "".
 func feeFormula(root *node) string {
 	return root.get("data").get(procedure.FeeDue).get("computed").String()

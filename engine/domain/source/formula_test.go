@@ -38,23 +38,18 @@ func wantFeeFormula(t *testing.T, what string, file []byte, want bool) *procedur
 	return m
 }
 
-func TestEditorKeepsFormulaUnlessFeeChanges(t *testing.T) {
-	national := loadShipped(t, "certified-copy")
-	cells := source.ReadCells(national, i18n.EN)
-	if !cells.HasFeeFormula {
-		t.Error("the editor cannot warn that the fee has a formula")
-	}
-	wantFeeFormula(t, "a new version", source.WriteCells(national, map[string]string{"version": "9", "fee": cells.Fee.Value}), true)
-	wantFeeFormula(t, "a new fee", source.WriteCells(national, map[string]string{"fee": "5000"}), false)
+func TestEditorKeepsFormulaUntilAskedToRemoveIt(t *testing.T) {
+	edited := source.WriteCells(loadShipped(t, "certified-copy"), map[string]string{"fee": "5000"}, i18n.EN)
+	wantFeeFormula(t, "a new fee", edited, true)
+	wantFeeFormula(t, "a removed formula", source.WithoutFeeFormula(edited), false)
 
 	table := source.ReadTable([]byte(shortExtract), i18n.EN)
 	table.Documents = append(table.Documents, source.TableItem{Title: "Photo", IsOptional: true})
-	m := wantFeeFormula(t, "a short file with a new document", table.File(sortRole), true)
-	if !table.HasFeeFormula || m.Open.AcceptsInput(procedure.FeeDue) {
-		t.Error("the table must know of the formula, and the form must not ask for the fee")
-	}
 	table.Fee = "5000"
-	wantFeeFormula(t, "a short file with a new fee", table.File(sortRole), false)
+	m := wantFeeFormula(t, "a short file with a new document and fee", table.File(sortRole), true)
+	if m.Open.AcceptsInput(procedure.FeeDue) {
+		t.Error("the form must not ask for the fee")
+	}
 }
 
 func TestImportOfAnotherFeeRemovesFormulaAndSaysSo(t *testing.T) {

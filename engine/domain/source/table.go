@@ -19,8 +19,8 @@ type Table struct {
 	// Total is the time limit for a whole case.
 	Total, Fee string
 	Online     bool
-	// HasFeeFormula reports whether the fee is computed. Changing Fee removes that formula.
-	HasFeeFormula bool
+	// OtherFee is the fee in the language that the table does not show, or "" unless the file has both.
+	OtherFee string
 	// Codes holds the codes under which the procedure is registered nationally.
 	Codes []string
 	// Basis lists the legal provisions, and Unverified lists the points that no lawyer has confirmed.
@@ -38,6 +38,8 @@ type Table struct {
 	// Decider says in words who approves or signs the result. It is empty unless exactly one step decides. [Table.File]
 	// ignores this field.
 	Decider string
+	// Lost is set by [Table.File]. It describes the rules without a cell that the edits have removed.
+	Lost []i18n.Text
 
 	// text is the file as it was read, and lang is the language of the cells.
 	text []byte
@@ -118,7 +120,7 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 	table.Title = table.cell(root.get("title"))
 	table.Total = table.cell(root.get("within"))
 	table.Fee = table.cell(root.get("fee"))
-	table.HasFeeFormula = feeFormula(root) != ""
+	table.OtherFee = otherFee(root, lang)
 
 	table.readSteps(root, commentsOf(root, r.lines))
 	table.readClasses(root)

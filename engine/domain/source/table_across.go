@@ -64,7 +64,7 @@ func (t *Table) readOffices(root *node) {
 // putOffice records which other office does a step, by setting the "at" key in the step's YAML map. The cell parameter
 // is the office's title as typed in the editor, and an empty cell removes the key. If no known office has that title,
 // putOffice declares a new office in the file's "roles" section.
-func putOffice(root, step *node, cell string) {
+func (t *Table) putOffice(root, step *node, cell string) {
 	title := tidy(cell)
 	office := findRole(officesOf(root), title, step.get("at").String())
 
@@ -73,7 +73,7 @@ func putOffice(root, step *node, cell string) {
 		roles := cmp.Or(root.get("roles"), &node{kind: mapNode})
 		isTaken := func(name string) bool { return roles.hasKey(name) || root.get("data").get(name) != nil }
 		office = nameFor(title, "office", isTaken)
-		roles.put(office, textOf(title))
+		roles.put(office, textOf(rewordedRole(officesOf(root), step.get("at").String(), title, t.lang)))
 		root.put("roles", roles)
 	}
 	putText(step, "at", office)
@@ -116,7 +116,7 @@ func (t *Table) putClasses(root *node, rows []pair) {
 		if name == "" || len(name) > maxName {
 			name = nameFor(class.Title, "class", func(name string) bool { return declared.hasKey(name) })
 		}
-		putText(declared, name, class.Title)
+		putWording(declared, name, class.Title, t.lang)
 		removed = slices.DeleteFunc(removed, func(old pair) bool { return old.key.text == name })
 
 		putClassTime(root, name, class.Total)

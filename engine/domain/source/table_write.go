@@ -18,9 +18,9 @@ import (
 // value has changed, the result is the original file, byte for byte. Otherwise the remaining keys keep their comments,
 // but the original spacing is lost.
 //
-// A changed text replaces both languages, unless it is written as "Vietnamese | English". File also removes what an
-// edit makes obsolete, such as references to a removed step. A field whose type has changed loses its min, max and
-// pattern.
+// A bilingual text changes only in the table's language, unless its cell says "Vietnamese | English". File also removes
+// what an edit makes obsolete, such as references to a removed step, and lists such rules in t.Lost. A field whose type
+// has changed loses its min, max and pattern.
 //
 // [TableStep.Who] holds the title of the role that performs a step. If no role has that title, File calls the given
 // function to suggest a role:
@@ -37,9 +37,9 @@ func (t *Table) File(classify func(who string) (role string)) []byte {
 
 	putText(root, "procedure", t.Name)
 	putAmount(root, "version", t.Version)
-	putText(root, "title", t.Title)
-	putAmount(root, "within", t.Total)
-	putFee(root, t.Fee)
+	putWording(root, "title", t.Title, t.lang)
+	putAmount(root, "within", rewordedLimit(bothLanguages(root.get("within")), t.Total, t.lang))
+	putFeeCells(root, t.Fee, t.OtherFee, t.lang)
 	root.putFlag("online", t.Online)
 	putLines(root, "code", t.Codes, true)
 
@@ -51,6 +51,7 @@ func (t *Table) File(classify func(who string) (role string)) []byte {
 	t.putSteps(root, classify)
 	t.putItems(root)
 	restoreLimits()
+	t.Lost = t.lostRules(root)
 
 	if after := notes.file(root); after != before {
 		return []byte(after)
@@ -102,15 +103,64 @@ func putAmount(n *node, key, cell string) {
 // groupedAmount matches a whole number with thousands separators, in the notation of either language.
 var groupedAmount = regexp.MustCompile(`^[1-9]\d{0,2}(?:(?:\.\d{3})+|(?:,\d{3})+|(?: \d{3})+)$`)
 
-// putFee sets the fee in root, the top of a procedure file. It stores "50.000" as the number 50000, because only a number
-// is printed with its currency. A changed fee removes the fee's formula; putFee then returns a text that says so.
-func putFee(root *node, cell string) (lost []i18n.Text) {
-	before := bothLanguages(root.get("fee"))
+// putFee sets the fee in root, the top of a procedure file, in both languages. It stores "50.000" as the number 50000,
+// because only a number is printed with its currency.
+func putFee(root *node, cell string) {
 	if groupedAmount.MatchString(tidy(cell)) && !cellShows(cell, bothLanguages(root.get("fee"))) {
 		cell = strings.NewReplacer(".", "", ",", "", " ", "").Replace(tidy(cell))
 	}
 	putAmount(root, "fee", cell)
-	return dropFeeFormula(root, before)
+}
+
+// putFeeCells sets the fee from an editor that shows it in lang in cell, and in the other language in other. An empty
+// other keeps that language. If only cell has changed, to a bare number, that is the whole fee in every language.
+func putFeeCells(root *node, cell, other string, lang i18n.Lang) {
+	old := bothLanguages(root.get("fee"))
+	cell = tidy(cell)
+	isNumber := isDecimal(cell) || groupedAmount.MatchString(cell) || negativeAmount.MatchString(cell)
+	isOtherChanged := cell != "" && tidy(other) != "" && !cellShows(other, old)
+	if !isNumber || isOtherChanged {
+		cell = reworded(old, cell, lang)
+	}
+	putFee(root, cell)
+
+	if isOtherChanged {
+		putWording(root, "fee", other, otherLanguage(lang))
+	}
+}
+
+// otherFee returns the fee of the procedure file root in the language that lang is not, or "" unless it has both.
+func otherFee(root *node, lang i18n.Lang) string {
+	fee := bothLanguages(root.get("fee"))
+	if fee.VI == fee.EN {
+		return ""
+	}
+	return fee.In(otherLanguage(lang))
+}
+
+// lostRules describes the rules of t's file that have no cell, and that are missing from the edited file root although
+// their step or field remains.
+func (t *Table) lostRules(root *node) (lost []i18n.Text) {
+	_, old := parseYAML("", t.text)
+	for _, rule := range []struct {
+		section, title, key string
+		what                i18n.Text
+	}{
+		{"steps", "duty", "not_by", i18n.T("the rule on who must not do this step")},
+		{"steps", "duty", "back_to", i18n.T("the step to which it sends a case back")},
+		{"data", "title", "min", i18n.T("its minimum")},
+		{"data", "title", "max", i18n.T("its maximum")},
+		{"data", "title", "pattern", i18n.T("the pattern that its values must match")},
+	} {
+		for _, entry := range root.get(rule.section).entries() {
+			was := old.get(rule.section).get(entry.key.text).get(rule.key)
+			if len(entry.value.get(rule.key).members()) < len(was.members()) {
+				title := bothLanguages(cmp.Or(entry.value.get(rule.title), entry.key))
+				lost = append(lost, i18n.T("%s: %s", title, rule.what))
+			}
+		}
+	}
+	return lost
 }
 
 // putLines sets key in the YAML map n to a list of the non-empty cells. It changes nothing if the current list differs
@@ -169,8 +219,8 @@ func (t *Table) putSteps(root *node, classify func(string) string) {
 	steps := &node{kind: mapNode, flow: old.flow}
 	for i, cells := range t.Steps {
 		if rows[i].key != nil { // an empty step has no entry, and is omitted
-			putTimeAndDuty(rows[i].value, cells, asRead)
-			putOffice(root, rows[i].value, cells.Office)
+			t.putTimeAndDuty(rows[i].value, cells, asRead)
+			t.putOffice(root, rows[i].value, cells.Office)
 			putText(rows[i].value, "waits_for", cells.WaitsFor)
 			putIssued(root, rows[i].value, cells.Issues)
 			steps.pairs = append(steps.pairs, rows[i])
@@ -228,20 +278,20 @@ func (t *Table) canBeHandOver(i int) bool {
 //
 // A limit such as "as step 2" refers to another step by number, but the file must refer to it by name. The names come
 // from asRead, which lists the file's steps as they were before the edit.
-func putTimeAndDuty(step *node, cells TableStep, asRead []pair) {
-	within := cells.Within
+func (t *Table) putTimeAndDuty(step *node, cells TableStep, asRead []pair) {
+	within := rewordedLimit(bothLanguages(step.get("within")), cells.Within, t.lang)
 	for i, other := range asRead {
-		if cellShows(strings.ToLower(within), asStep(i)) {
+		if cellShows(strings.ToLower(cells.Within), asStep(i)) {
 			within = "as " + other.key.text
 		}
 	}
 	putAmount(step, "within", within)
 
-	// If the title is an excerpt of the duty, remove it when the duty changes, because it would be out of date.
+	// If the title is an excerpt of the duty, remove it when that part changes, because it would be out of date.
 	title := strings.TrimSuffix(step.get("title").String(), "…")
 	titleIsFromDuty := strings.Contains(step.get("duty").String(), title)
-	dutyChanged := putText(step, "duty", cells.Duty)
-	if dutyChanged && titleIsFromDuty {
+	putWording(step, "duty", cells.Duty, t.lang)
+	if titleIsFromDuty && !strings.Contains(step.get("duty").String(), title) {
 		step.put("title", nil)
 	}
 }
@@ -291,8 +341,8 @@ func roleNamesUsedBy(steps *node) (roles []string) {
 // The YAML entry for t.Steps[i] is rows[i]. If the text matches no role, it becomes the title of the role that the
 // callback suggests, or of a new role; see [Table.File].
 //
-// Known roles are assigned in a first pass and the others in a second, because [declareRole] needs to know which roles
-// are already in use.
+// Known roles are assigned in a first pass and the others in a second, because [Table.declareRole] needs to know which
+// roles are already in use.
 func (t *Table) putOwners(root *node, rows []pair, classify func(string) string) {
 	used := map[string]bool{}
 	for _, mayDeclare := range []bool{false, true} {
@@ -309,7 +359,7 @@ func (t *Table) putOwners(root *node, rows []pair, classify func(string) string)
 			case strings.Contains(who, "@"): // a role name of the form rank@body
 				role = who
 			case mayDeclare:
-				role = declareRole(root, who, classify(who), used)
+				role = t.declareRole(root, who, step.get("owner").String(), classify(who), used)
 			default:
 				continue // an unknown title, left for the second pass
 			}
@@ -321,12 +371,12 @@ func (t *Table) putOwners(root *node, rows []pair, classify func(string) string)
 }
 
 // declareRole declares a role with the given title in a procedure file, and returns the role's name. Normally that is
-// the proposed name, and any title that this role already has is replaced.
+// the proposed name, and any title that this role already has is replaced. present is the role that the cell showed.
 //
 // Replacing a title affects every step that the role owns. So declareRole generates a new name if the proposed role
 // already owns a step (used[proposed] is true), or if no name is proposed. The exceptions are the front desk and roles
 // of the form rank@department, such as "head@finance". Their names have a fixed meaning, so they are always kept.
-func declareRole(root *node, title, proposed string, used map[string]bool) (role string) {
+func (t *Table) declareRole(root *node, title, present, proposed string, used map[string]bool) (role string) {
 	roles := cmp.Or(root.get("roles"), &node{kind: mapNode})
 	mayBeRetitled := !used[proposed] || proposed == deskRole || strings.Contains(proposed, "@")
 
@@ -335,7 +385,10 @@ func declareRole(root *node, title, proposed string, used map[string]bool) (role
 		role = nameFor(title, "role", func(name string) bool { return roles.hasKey(name) })
 	}
 
-	roles.put(role, textOf(title))
+	if roles.hasKey(role) {
+		present = role
+	}
+	roles.put(role, textOf(rewordedRole(rolesOf(root), present, title, t.lang)))
 	root.put("roles", roles)
 	return role
 }
@@ -429,7 +482,7 @@ func (t *Table) putSection(root *node, key, noun string, items []TableItem, chan
 			changes[item.Name] = item.asNeed()
 		}
 
-		putItem(section, item, key == "data")
+		putItem(section, item, key == "data", t.lang)
 		kept = append(kept, item.Name)
 	}
 
@@ -455,7 +508,7 @@ func (item TableItem) asNeed() string {
 
 // putItem writes one document or data field into section, the YAML map that declares such items. A field is always
 // written as a map, whereas a document may be just a title.
-func putItem(section *node, item TableItem, isField bool) {
+func putItem(section *node, item TableItem, isField bool, lang i18n.Lang) {
 	if isField && section.get(item.Name) == nil { // a new field
 		section.put(item.Name, &node{kind: mapNode, flow: true})
 	}
@@ -463,11 +516,11 @@ func putItem(section *node, item TableItem, isField bool) {
 	entry := section.get(item.Name)
 	switch {
 	case entry == nil || entry.kind != mapNode: // a new document, or one that is written as just its title
-		putText(section, item.Name, item.Title)
+		putWording(section, item.Name, item.Title, lang)
 	// When a procedure is edited as a table, an untitled item shows its name in the title cell. Do not save that name
 	// as a title.
 	case entry.get("title") != nil || item.Title != item.Name:
-		putText(entry, "title", item.Title)
+		putWording(entry, "title", item.Title, lang)
 	}
 
 	if !isField {

@@ -101,8 +101,13 @@ func (n *node) putList(key string, texts []string, flow bool) {
 	}
 
 	list := &node{kind: listNode, flow: flow}
+	old := n.get(key).members()
 	for _, s := range texts {
-		list.items = append(list.items, &node{text: s})
+		item := &node{text: s}
+		if i := slices.IndexFunc(old, func(o *node) bool { return o.text == s }); i >= 0 {
+			item = old[i] // comments belong to the node
+		}
+		list.items = append(list.items, item)
 	}
 	n.put(key, list)
 }

@@ -24,7 +24,7 @@ type cellForm struct {
 	Title                        string
 	Version, Fee, Decision, From *cellInput
 	Timers, States               []*cellInput
-	HasFeeFormula                bool
+	OtherFee                     string
 }
 
 // cellInput is one input of a cellForm. It edits the value at Path in the procedure file. The HTML name is valuePrefix
@@ -75,8 +75,7 @@ func addCellForm(req *ui.Request, page *editorPage, cells *source.Cells, version
 		From:     &cellInput{Cell: cells.From, Label: req.Tr("In force from")},
 		Timers:   limitInputs(cells.Timers),
 		States:   limitInputs(cells.States),
-
-		HasFeeFormula: cells.HasFeeFormula,
+		OtherFee: cells.OtherFee.Value,
 	}
 	for i := range page.Diagnostics {
 		diag := &page.Diagnostics[i]
@@ -187,6 +186,6 @@ func applyCellForm(req *ui.Request, form url.Values) error {
 	}
 
 	maps.DeleteFunc(form, func(name string, _ []string) bool { return strings.HasPrefix(name, valuePrefix) })
-	form.Set("text", string(source.WriteCells(text, values)))
+	form.Set("text", string(source.WriteCells(text, values, cellLanguage(form, req.Lang))))
 	return nil
 }

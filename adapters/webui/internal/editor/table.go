@@ -231,17 +231,19 @@ func applyCells(req *ui.Request, form url.Values) error {
 	if !form.Has(cellPrefix + "title") { // the editor was not showing the table
 		return nil
 	}
-	table := source.ReadTable([]byte(form.Get("text")), req.Lang)
+	table := source.ReadTable([]byte(form.Get("text")), cellLanguage(form, req.Lang))
 	if table == nil { // such a file is never shown as a table, so the request was altered
 		return forms.Unreadable(nil)
 	}
 
 	cells := postedCells(form)
+	hadPlaceholderTitle := isPlaceholderTitle(table.Title)
 	table.Name = cells.text("procedure", 0)
 	table.Version = cells.text("version", 0)
 	table.Title = cells.text("title", 0)
 	table.Total = cells.text("within", 0)
 	table.Fee = cells.text("fee", 0)
+	table.OtherFee = cells.text("fee.other", 0)
 	table.Codes = strings.FieldsFunc(cells.text("code", 0), func(r rune) bool { return r == ',' || r == ';' })
 	table.Online = cells.isTicked("online", 0)
 	table.Basis = strings.Split(cells.text("basis", 0), "\n")
@@ -257,9 +259,17 @@ func applyCells(req *ui.Request, form url.Values) error {
 	if table.Name == placeholderName && !isPlaceholderTitle(table.Title) {
 		table.Name = cmp.Or(annex.NameOf(table.Title), table.Name)
 	}
+	// The other language of the placeholder is no translation of the new title, so replace both.
+	title := strings.TrimSpace(table.Title)
+	if hadPlaceholderTitle && title != "" && !isPlaceholderTitle(title) && !strings.Contains(title, "|") {
+		table.Title = title + " | " + title
+	}
 
 	maps.DeleteFunc(form, func(name string, _ []string) bool { return strings.HasPrefix(name, cellPrefix) })
 	form.Set("text", string(table.File(annex.RoleOf)))
+	for _, rule := range table.Lost {
+		form.Add("lost", rule.In(req.Lang))
+	}
 	return nil
 }
 

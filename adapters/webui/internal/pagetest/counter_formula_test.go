@@ -102,14 +102,16 @@ func TestLogbookShowsShortfallOfCorrectedPagesOnceTheFeeIsCorrectedToo(t *testin
 	act.expect(act.get("em", "/register"), http.StatusOK, "Còn 3.000 đồng phí phải nộp chưa ghi là đã thu")
 }
 
-func TestEditorSaysThatAnotherFeeRemovesTheFormula(t *testing.T) {
+func TestEditorRemovesFormulaOfShippedFeeOnlyAfterAQuestion(t *testing.T) {
 	act := newFixtureWithShipped(t)
-	const notice = "công thức sẽ bị bỏ"
+	const question = "Công thức tính phí còn đúng không?"
 	form := act.cellsOfShipped("certified-copy")
-	act.expect(act.post("an", "/editor/check", form), http.StatusOK, notice, "computed:")
+	act.expectNone(act.post("an", "/editor/check", form), question)
 
 	form.Set("key.fee", "5000")
-	act.expectNone(act.post("an", "/editor/check", form), notice, "computed:")
+	act.expect(act.post("an", "/editor/check", form), http.StatusOK, question, "computed:")
+	form.Set("no_formula", "1")
+	act.expectNone(act.post("an", "/editor/check", form), question, "computed:")
 }
 
 func TestReceiptOfComplaintNamesItsStageAndOmitsComputedFlag(t *testing.T) {
