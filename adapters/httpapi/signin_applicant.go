@@ -109,7 +109,7 @@ func (s *server) finishApplicantSignIn(w http.ResponseWriter, r *http.Request) {
 }
 
 // signApplicantIn starts a session for the applicant with the given ID, and ends any earlier applicant session in this
-// browser.
+// browser. It also makes the browser forget any receipt, which the previous person may have looked up.
 //
 // It then redirects the browser to the given URL if that is a page for applicants, and to the applicants' home page
 // otherwise.
@@ -125,6 +125,7 @@ func (s *server) signApplicantIn(w http.ResponseWriter, r *http.Request, login, 
 	}
 
 	http.SetCookie(w, web.NewCookie(r, web.CookieName(r, applicantCookie), secret))
+	web.ClearCookie(w, r, web.CookieName(r, web.ReceiptCookie))
 	http.Redirect(w, r, cmp.Or(publicPageURL(next), publicHome), http.StatusSeeOther)
 }
 

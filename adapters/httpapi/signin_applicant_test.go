@@ -277,3 +277,18 @@ func TestConcurrentApplicantSignInsReachSlowOpenIDProviderInParallel(t *testing.
 		t.Error("one sign-in waited until the other had timed out")
 	}
 }
+
+func TestApplicantsSignInMakesBrowserForgetEarlierReceipt(t *testing.T) {
+	node := newFixture(t).newNode(t, httpapi.Config{Demo: true, Public: whoIsThere})
+	r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://localhost/public/sign-in", nil)
+	r.RemoteAddr = "127.0.0.1:1234"
+	got := httptest.NewRecorder()
+	node.ServeHTTP(got, r)
+
+	for _, cookie := range got.Result().Cookies() {
+		if cookie.Name == "motcua-receipt" && cookie.MaxAge < 0 {
+			return
+		}
+	}
+	t.Errorf("the cookies %v do not delete the receipt", got.Result().Cookies())
+}

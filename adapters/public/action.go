@@ -65,7 +65,10 @@ func (req *request) sendAgain(task *submission) error {
 		return req.redirect(task.back.URL)
 	}
 
-	given := req.readAnswers(task)
+	given, err := req.readAnswers(task)
+	if err != nil {
+		return err
+	}
 	if given.step != stepSend || len(given.problems) > 0 {
 		return errs.ErrConflict
 	}

@@ -94,14 +94,17 @@ func (a *answers) input(lang i18n.Lang) map[string]any {
 	return input
 }
 
-// readAnswers parses the form that an applicant has posted, and stores its files as they arrive. It never fails. If a
-// part cannot be read or stored, the result has an error message for the applicant, and keeps the other answers so that
-// they need not be typed again.
-func (req *request) readAnswers(task *submission) *answers {
+// readAnswers parses the form that an applicant has posted, and stores its files as they arrive. If a part cannot be
+// read or stored, the result has an error message for the applicant, and keeps the other answers so that they need not
+// be typed again. readAnswers fails only if the form is somebody else's; see [web.CheckSender].
+func (req *request) readAnswers(task *submission) (*answers, error) {
 	given := &answers{values: url.Values{}, files: map[string]int{}}
 	posted := url.Values{}
 	if err := req.readParts(task, posted, given); err != nil {
 		given.addProblem("", req.tr("We did not receive the whole form. Please check it and send it again."))
+	}
+	if err := web.CheckSender(req.r, posted); err != nil {
+		return nil, err
 	}
 
 	given.formID = posted.Get("form")
@@ -119,7 +122,7 @@ func (req *request) readAnswers(task *submission) *answers {
 			given.values[name] = rest
 		}
 	}
-	return given
+	return given, nil
 }
 
 // readParts streams the request's multipart form, and adds each input's value to the url.Values argument. An uploaded

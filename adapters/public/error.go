@@ -35,6 +35,9 @@ func (req *request) renderError(err error) {
 	case errors.Is(err, errs.ErrNotFound):
 		page.layout = req.newLayout(req.tr("We cannot find this page"), "")
 		page.Advice = req.tr("The address may be mistyped, or the page may no longer exist.")
+	case errors.Is(err, web.ErrForeignForm):
+		page.layout = req.newLayout(req.tr("This has not been sent yet"), "")
+		page.Advice = req.tr("This form was opened by somebody who used this browser before you. Please open a new form.")
 	default: // for example, permission was denied or a command was refused
 		page.layout = req.newLayout(req.tr("This cannot be done online"), "")
 		page.Advice = req.tr("Please ask at the one-stop desk.")

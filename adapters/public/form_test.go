@@ -163,8 +163,23 @@ func TestRejectedFileKeepsRestOfFormInput(t *testing.T) {
 
 func TestApplicationReferringToFileUploadedByAnotherApplicantIsRefused(t *testing.T) {
 	f := newFixture(t)
-	f.visit("minh").press(f.visit("hoa").checkApplication(), "Nộp hồ sơ").expect(http.StatusUnprocessableEntity)
+	minh := f.visit("minh")
+	var own string
+	for _, control := range elements(minh.filledApplication().root, "input") {
+		if attribute(control, "name") == "shown_to" {
+			own = attribute(control, "value")
+		}
+	}
+
+	forged := f.visit("hoa").checkApplication().enter("shown_to", own)
+	minh.press(forged, "Nộp hồ sơ").expect(http.StatusUnprocessableEntity)
 	f.expectCases(0)
+}
+
+func TestFormSentAgainByNextApplicantShowsNoneOfItsAnswers(t *testing.T) {
+	f := newFixture(t)
+	again := f.visit("minh").press(f.visit("hoa").filledApplication(), "Xem lại", requestFile)
+	again.expect(http.StatusForbidden, "Vui lòng mở biểu mẫu mới").expectNone("Mai Thị Hoa")
 }
 
 // endless is a body that never ends, and counts what is read of it.

@@ -18,8 +18,6 @@ var (
 	templateFiles embed.FS
 	//go:embed style.css
 	ownStyle string
-	//go:embed form.js
-	formScript string
 )
 
 var templates = web.NewTemplates(templateFiles, template.FuncMap{
@@ -34,7 +32,7 @@ func styleSheet() string { return web.Style + slip.Style + ownStyle }
 
 var (
 	styleURL  = sync.OnceValue(func() string { return assetURL("style", "css", styleSheet()) })
-	scriptURL = sync.OnceValue(func() string { return assetURL("form", "js", formScript) })
+	scriptURL = sync.OnceValue(func() string { return assetURL("person", "js", web.PersonScript) })
 )
 
 // assetURL returns the URL of a style sheet or a script. It contains a hash of content, so browsers can cache it for
@@ -59,10 +57,11 @@ type layout struct {
 	OtherLanguages []web.LanguageLink // links for switching language; empty in the response to a POST
 	IsSignedIn     bool               // whether the applicant has signed in
 	HasReceipt     bool               // whether a cookie holds the number and code of a receipt
+	Person         web.Person
 }
 
 func (req *request) newLayout(title, place string) layout {
-	page := layout{Title: title, Place: place, IsSignedIn: req.isSignedIn}
+	page := layout{Title: title, Place: place, IsSignedIn: req.isSignedIn, Person: web.RequestOf(req.ctx()).Person}
 	_, page.HasReceipt = req.rememberedReceipt()
 
 	// Offer no language links after a POST. Following one would reload the page with GET, and lose the answers.

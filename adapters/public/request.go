@@ -31,6 +31,12 @@ func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *request {
 	if s.Login != nil {
 		id, req.isSignedIn = s.Login(r.Context())
 	}
+	if req.isSignedIn {
+		req.r = web.WithPerson(r, web.NewPerson("applicant", id))
+	} else if held, ok := req.rememberedReceipt(); ok {
+		req.r = web.WithPerson(r, web.NewPerson("receipt", held.Number))
+	}
+
 	pages := &view.Service{Name: auth.PublicPages, ForApplicants: true}
 	req.login = applicant.WithLogin(s.engine, pages, id).InLanguage(req.lang)
 	return req

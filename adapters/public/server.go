@@ -47,7 +47,7 @@ func New(eng *engine.Engine, config Config) (http.Handler, error) {
 
 	mux := new(web.Mux)
 	mux.HandleFunc("GET "+styleURL(), serveAsset("text/css", styleSheet()))
-	mux.HandleFunc("GET "+scriptURL(), serveAsset("text/javascript", formScript))
+	mux.HandleFunc("GET "+scriptURL(), serveAsset("text/javascript", web.PersonScript))
 	mux.Handle("/", s.handle(func(*request) error { return errNoPage }))
 
 	mux.Handle("GET /public", s.handle((*request).showHome))

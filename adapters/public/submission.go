@@ -35,7 +35,7 @@ type submissionPage struct {
 	Back    link
 	Button  string
 	Form    *form
-	// IsPosted is set in the response to a POST; see form.js.
+	// IsPosted is set in the response to a POST; see [web.PersonScript].
 	IsPosted bool
 }
 
@@ -54,8 +54,11 @@ func (req *request) fillIn(task *submission) error {
 		return req.renderSubmission(http.StatusOK, "form.html", task, blank)
 	}
 
-	given := req.readAnswers(task)
-	var err error
+	given, err := req.readAnswers(task)
+	if err != nil {
+		return err
+	}
+
 	// Do not send answers that already have an error, such as a lost file, because the engine might accept the rest.
 	// Show the form again instead. Do the same for the buttons that add a file, remove a file, or go back to editing.
 	switch {

@@ -51,7 +51,7 @@ var resumers = map[string]func(*ui.Request) error{
 }
 
 // savedForm is a POST request that an officer sent after their session had expired. It is kept so that the officer can
-// sign in again without losing what they typed. The owner field holds the value of the officer's [ownerCookie], and
+// sign in again without losing what they typed. The owner field holds the value of the officer's [web.OwnerCookie], and
 // route is a key of [resumers].
 type savedForm struct {
 	owner, contentType string
@@ -66,7 +66,7 @@ type savedForm struct {
 // lose their input. Each form is stored under a random token, and only in this process's memory. A form is accepted
 // only from a browser in which an officer was signed in, and is returned only to that officer.
 type savedForms struct {
-	key     []byte // the HMAC key for ownerCookie
+	key     []byte // the HMAC key for web.OwnerCookie
 	mu      sync.Mutex
 	byToken map[string]*savedForm
 }
@@ -75,14 +75,10 @@ func newSavedForms() *savedForms {
 	return &savedForms{key: []byte(rand.Text()), byToken: map[string]*savedForm{}}
 }
 
-// ownerCookie is the name of the cookie that identifies the officer who last signed in with a browser. If a form is
-// submitted after the session has expired, the server saves the form for that officer. The cookie is signed, so that a
-// stranger can neither fill the memory with forms nor have a forged form shown to an officer.
-const ownerCookie = "owner"
-
-// ownerOf returns the value of [ownerCookie] for an officer. The cookie outlives the session, so that the server knows
-// whose form it is saving after the session has expired. The value is a pseudonym followed by its signature, so it does
-// not reveal who the officer is.
+// ownerOf returns the value of [web.OwnerCookie] for an officer. The cookie outlives the session, so that the server
+// knows whose form it is saving after the session has expired. The value is a pseudonym, so it does not reveal who the
+// officer is. It is signed, so that a stranger can neither fill the memory with forms nor have a forged form shown to
+// an officer.
 func (h *savedForms) ownerOf(who view.Identity) string {
 	id := h.sign("officer " + who.District + "/" + who.Officer)
 	return id + "." + h.sign("cookie "+id)
@@ -98,14 +94,14 @@ func (h *savedForms) sign(text string) string {
 // session expires and the browser then submits a form, the cookie lets the server save the form for this officer.
 func (h *savedForms) markOwner(w http.ResponseWriter, r *http.Request, who view.Identity) {
 	if owner := h.ownerOf(who); h.sender(r) != owner {
-		web.SetCookie(w, ownerCookie, owner, "/", 0)
+		web.SetCookie(w, web.OwnerCookie, owner, "/", 0)
 	}
 }
 
 // sender identifies the officer who last signed in with the request's browser, even if the session has expired. It
-// returns the value of [ownerCookie], or "" if the cookie is missing or its signature is invalid.
+// returns the value of [web.OwnerCookie], or "" if the cookie is missing or its signature is invalid.
 func (h *savedForms) sender(r *http.Request) string {
-	cookie, err := r.Cookie(ownerCookie)
+	cookie, err := r.Cookie(web.OwnerCookie)
 	if err != nil {
 		return ""
 	}

@@ -68,7 +68,7 @@ var servedAssets = sync.OnceValues(func() (files map[string][]byte, head templat
 	}
 
 	css := add("console.css", []byte(styleSheet()))
-	js := add("console.js", []byte(script))
+	js := add("console.js", []byte(web.PersonScript+script))
 	favicon := add("icon.svg", icon)
 	return files, template.HTML(`<link rel="stylesheet" href="` + css + `">
 <link rel="icon" href="` + favicon + `">

@@ -6,6 +6,25 @@ import "net/http"
 // receipt.
 const ReceiptCookie = "-receipt"
 
+// The cookies in which the officers' pages remember something about the officer. [ForgetOfficer] deletes them.
+const (
+	OwnerCookie     = "owner"     // whose form to save if the session expires
+	VisitCookie     = "visited"   // when the officer last looked at their work
+	ProcedureCookie = "procedure" // the procedure of the last case that the officer received
+)
+
+// ProcedureCookiePath is the path of [ProcedureCookie]. The other cookies apply to every path.
+const ProcedureCookiePath = "/reception"
+
+// ForgetOfficer tells the browser to delete what the pages remember about an officer who signs out. That includes any
+// receipt that the officer has looked up for an applicant.
+func ForgetOfficer(w http.ResponseWriter, r *http.Request) {
+	SetCookie(w, OwnerCookie, "", "/", -1)
+	SetCookie(w, VisitCookie, "", "/", -1)
+	SetCookie(w, ProcedureCookie, "", ProcedureCookiePath, -1)
+	ClearCookie(w, r, CookieName(r, ReceiptCookie))
+}
+
 // CookieName returns the full name of one of the server's cookies. The suffix selects the cookie, and is "" for an
 // officer's session.
 //

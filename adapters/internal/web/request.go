@@ -21,6 +21,8 @@ type Request struct {
 	IsSecure bool
 	// Language returns the language for a request that states no preference.
 	Language func(*http.Request) i18n.Lang
+	// Person identifies the person to whom the pages are shown; see [WithPerson].
+	Person Person
 }
 
 type requestKey struct{}
@@ -39,7 +41,7 @@ func RequestOf(ctx context.Context) Request {
 // rootLink matches the start of an HTML attribute that holds an absolute path, such as href="/cases". [Request.Rebase]
 // inserts the server's path prefix, such as "/motcua", between the two capture groups. User input cannot match, because
 // templates escape its quotes.
-var rootLink = regexp.MustCompile(`(\s(?:href|src|action|formaction|data-check|data-address)=")(/[^/])`)
+var rootLink = regexp.MustCompile(`(\s(?:href|src|action|formaction|data-check|data-address|data-home)=")(/[^/])`)
 
 // Rebase prefixes r.Base to the absolute paths in the links of an HTML page, for a server that runs under a path
 // prefix. For example, href="/cases" becomes href="/motcua/cases". If r.Base is "", the page is returned unchanged.

@@ -141,6 +141,7 @@ func (t Templates) Respond(
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.Header().Set("Content-Security-Policy", pagePolicy)
 	w.WriteHeader(status)
-	_, _ = w.Write(RequestOf(r.Context()).Rebase(body.Bytes())) // a failed write means that the client has gone
+	request := RequestOf(r.Context())
+	_, _ = w.Write(request.Rebase(request.Person.guardForms(body.Bytes()))) // a failed write means that the client has gone
 	return nil
 }

@@ -210,9 +210,10 @@ if (receive) {
 // Without the script, the new form is empty. Documents are not kept, because each procedure asks for different ones.
 // The answers are personal data, so the next page always deletes them from the session storage.
 const counter = document.querySelector("main.counter");
+const answersKey = `motcua ${document.querySelector("[data-home]")?.dataset.home} answers`; // person.js deletes such keys
 const takeAnswers = () => {
-  const stored = sessionStorage.answers;
-  delete sessionStorage.answers;
+  const stored = sessionStorage[answersKey];
+  delete sessionStorage[answersKey];
   return JSON.parse(stored ?? "{}");
 };
 if (location.protocol.startsWith("http")) { // a page that was saved as a file may have no storage
@@ -229,7 +230,7 @@ if (location.protocol.startsWith("http")) { // a page that was saved as a file m
 
   const passOn = () => {
     for (const input of inputs) if (input.type !== "radio" || input.checked) answers[keyOf(input)] = input.value;
-    sessionStorage.answers = JSON.stringify(answers);
+    sessionStorage[answersKey] = JSON.stringify(answers);
   };
   counter?.addEventListener("click", (e) => e.target.closest("[data-switch]") && passOn());
   counter?.querySelector(".counter-search")?.addEventListener("submit", passOn);
@@ -239,7 +240,7 @@ if (location.protocol.startsWith("http")) { // a page that was saved as a file m
   if (fullFee) fullFee.value = answers[fullFee.form.action] || fullFee.value;
   addEventListener("click", (e) => {
     const typed = e.target.closest(".row-action a")?.closest("li").querySelector(fee);
-    if (typed) sessionStorage.answers = JSON.stringify({ [typed.form.action]: typed.value });
+    if (typed) sessionStorage[answersKey] = JSON.stringify({ [typed.form.action]: typed.value });
   });
 }
 

@@ -27,7 +27,8 @@ const (
 	maxFormBytes = 1 << 30
 )
 
-// Parse parses a submitted form into req.R.PostForm. It does nothing if the form is already parsed.
+// Parse parses a submitted form into req.R.PostForm. It does nothing if the form is already parsed. It refuses a
+// form that was shown to another officer; see [web.CheckSender].
 //
 // Parse stores uploaded documents as they arrive, and adds their attachment IDs to the form. The files thus stay
 // attached if the form has to be shown again. If a file cannot be stored, Parse sets req.Withheld instead of returning
@@ -44,7 +45,7 @@ func Parse(req *ui.Request) error {
 		if err := r.ParseForm(); err != nil {
 			return Unreadable(err)
 		}
-		return nil
+		return web.CheckSender(r, r.PostForm)
 	}
 
 	r.Body = http.MaxBytesReader(req.W, r.Body, maxFormBytes)
@@ -54,7 +55,10 @@ func Parse(req *ui.Request) error {
 	}
 	r.PostForm, err = readParts(req, parts)
 	r.Form = r.PostForm
-	return err
+	if err != nil {
+		return err
+	}
+	return web.CheckSender(r, r.PostForm)
 }
 
 // maxUploadBytes is the size limit for a form that uploads a file to import.
@@ -67,7 +71,7 @@ func ParseUpload(req *ui.Request) error {
 	if err := parseAnyForm(req.R); err != nil {
 		return ui.BadRequest(err, "the upload is larger than 32 MB, or did not arrive whole; send it in several parts")
 	}
-	return nil
+	return web.CheckSender(req.R, req.R.PostForm)
 }
 
 // parseAnyForm parses a form that is either URL-encoded or multipart.

@@ -237,7 +237,7 @@ func TestConcurrentAdminChangesDoNotOverwriteEachOther(t *testing.T) {
 	form.Set("date", "2026-12-02")
 	act.expect(act.post("lan", "/admin/closure", form), http.StatusOK, "Sẽ thay đổi")
 	old := act.get("lan", "/admin/district.yaml").Body.String()
-	act.change("/admin/closure", form)
+	act.change("/admin/closure", url.Values{"date": {"2026-12-02"}, "reason": {"Bão"}})
 	act.expect(act.post("lan", "/admin/file", url.Values{"upload": {old}}), http.StatusConflict, "đã thay đổi sau khi xuất tệp này", "xuất lại tệp")
 }
 

@@ -46,6 +46,7 @@ func annexForm(page response) url.Values { return sent(page, "tab") }
 // pressAnnex sends the worksheet on a page with more fields, which are pairs of names and values.
 func (act *fixture) pressAnnex(officer string, page response, fields ...string) response {
 	form := annexForm(page)
+	form.Del("shown_to") // tests of permissions send one officer's page as another
 	for pair := range slices.Chunk(fields, 2) {
 		form.Set(pair[0], pair[1])
 	}

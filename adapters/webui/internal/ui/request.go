@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/adapters/internal/web"
@@ -80,8 +81,26 @@ func (req *Request) Redirect(to string) error {
 	return nil
 }
 
-// AboutTwelveDays is a lifetime for cookies, in seconds.
-const AboutTwelveDays = 1 << 20
+// Remember stores value in a cookie that [Request.Recall] reads only for the same user. The cookie must be one that
+// [web.ForgetOfficer] deletes.
+func (req *Request) Remember(name, path, value string) {
+	web.SetCookie(req.W, name, req.cookiePrefix()+value, path, web.AboutAYear)
+}
+
+// Recall returns the value that [Request.Remember] has stored for the user, or "".
+func (req *Request) Recall(name string) string {
+	cookie, err := req.R.Cookie(name)
+	if err != nil {
+		return ""
+	}
+	value, isOwn := strings.CutPrefix(cookie.Value, req.cookiePrefix())
+	if !isOwn {
+		return ""
+	}
+	return value
+}
+
+func (req *Request) cookiePrefix() string { return string(web.OfficerPerson(req.User)) + "@" }
 
 // NoteDamaged records in req.Damaged that a query had to skip some corrupt cases, so that the page can warn about them.
 // It avoids duplicates, because several queries for one page may skip the same case.
