@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/webui/internal/catalogue"
+	"github.com/motcua/motcua/adapters/webui/internal/forms"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
@@ -126,9 +127,17 @@ func (a *Administration) ShowHistory() error {
 
 // CancelPlan cancels a configuration change that is scheduled for a later date, and redirects to /admin. If the
 // change would have given new cases another version of a procedure, it shows what they get instead. The query parameter
-// "plan" identifies the change.
+// "plan" identifies the change. CancelPlan asks first.
 func (a *Administration) CancelPlan() error {
-	effect, err := admin.For(a.Client).CancelPlan(a.Ctx(), a.R.URL.Query().Get("plan"))
+	if err := forms.Parse(a.Request); err != nil {
+		return err
+	}
+	id := a.R.URL.Query().Get("plan")
+	if !a.R.PostForm.Has("sure") {
+		return a.askToCancel(id)
+	}
+
+	effect, err := admin.For(a.Client).CancelPlan(a.Ctx(), id)
 	if err != nil {
 		return err
 	}
@@ -139,4 +148,21 @@ func (a *Administration) CancelPlan() error {
 		return a.Render(http.StatusOK, "adminui/changed.html", page)
 	}
 	return a.Redirect(a.url("/admin", "recorded", ""))
+}
+
+func (a *Administration) askToCancel(id string) error {
+	doc, err := admin.For(a.Client).DistrictHistory(a.Ctx())
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(doc.Plans, func(plan adminview.Plan) bool { return plan.ID == id })
+	if i < 0 { // it was cancelled or carried out after the page was shown
+		return a.Redirect(a.url("/admin"))
+	}
+
+	q := question{Submit: a.Tr("Cancel the change"), BackURL: a.url("/admin")}
+	for _, line := range doc.Plans[i].Changes {
+		q.Lines = append(q.Lines, i18n.Capitalise(line))
+	}
+	return a.ask(a.Tr("Cancel the change that is scheduled for %s?", a.Cal.Zone().FormatDate(doc.Plans[i].On)), q)
 }

@@ -39,6 +39,8 @@ type memberSurvey struct {
 	// Waiting lists the districts whose administrators all lack a password. Unmanaged lists the districts that have no
 	// administrator.
 	Waiting, Unmanaged []uninvitedDistrict
+	// Positions is the sum of the positions of the configuration logs in Waiting; see [Administration.isRepeated].
+	Positions int64
 }
 
 // uninvitedDistrict is a district in which no administrator has set a password yet. Nobody there can invite the staff,
@@ -133,9 +135,15 @@ func (a *Administration) addToSurvey(survey *memberSurvey, id string, roster sig
 	}
 	if administrators == nil {
 		survey.Unmanaged = append(survey.Unmanaged, district)
-	} else {
-		survey.Waiting = append(survey.Waiting, district)
+		return nil
 	}
+
+	doc, err := a.Request.Client.InDistrict(id).District(a.Ctx())
+	if err != nil {
+		return err
+	}
+	survey.Positions += doc.Position
+	survey.Waiting = append(survey.Waiting, district)
 	return nil
 }
 
@@ -217,6 +225,13 @@ func (a *Administration) InviteAdministrators() error {
 	survey, err := a.surveyMembers()
 	if err != nil {
 		return err
+	}
+
+	if err := forms.Parse(a.Request); err != nil {
+		return err
+	}
+	if a.isRepeated(survey.Positions) {
+		return a.renderMembers(http.StatusConflict, a.repeatedInvitationNotice(), nil)
 	}
 
 	// The invitations are secret, so forbid caching. Do it now, because showing progress sends the headers.

@@ -260,7 +260,7 @@ func TestScheduledAdminChangeTakesEffectOnItsDate(t *testing.T) {
 	page := act.get("khoa", "/admin")
 	act.expect(page, http.StatusOK, "Đang chờ đến ngày", "Lê Thị Bình thôi ở đơn vị")
 	cancel := regexp.MustCompile(`(?s)oanh thôi.*?action="([^"]+)"`).FindStringSubmatch(page.text)
-	act.expect(act.post("lan", cancel[1], nil), http.StatusSeeOther)
+	act.expect(act.post("lan", cancel[1], url.Values{"sure": {"1"}}), http.StatusSeeOther)
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 1, 0)))
 	act.expectFile("no binh", "oanh", "Bão")
 }
@@ -279,7 +279,9 @@ func TestCancellingScheduledFileShowsWhichVersionNewCasesGet(t *testing.T) {
 	if cancel == nil {
 		t.Fatalf("the page has no form that cancels the scheduled file:\n%s", page.text)
 	}
-	act.expect(act.post("khoa", cancel[1], nil), http.StatusOK, "Hủy thay đổi đã hẹn", "01/12/2026: phiên bản 1")
+	question := act.post("khoa", cancel[1], nil)
+	act.expect(question, http.StatusOK, "đã hẹn vào ngày 01/12/2026?")
+	act.expect(act.post("khoa", cancel[1], again(url.Values{}, question)), http.StatusOK, "Hủy thay đổi đã hẹn", "01/12/2026: phiên bản 1")
 }
 
 func TestAdminFormsRejectInvalidInputWithExplanationAndLeaveDistrictUnchanged(t *testing.T) {
@@ -315,7 +317,7 @@ func TestAdministratorCanIssueAndRevokeAPIToken(t *testing.T) {
 	page := act.post("khoa", "/admin/tokens", url.Values{"name": {"portal"}, "for": {"applicants"}, "procedures": {"permit"}})
 	act.expect(page, http.StatusOK, "<code>xa-a.", "thủ tục Cấp giấy phép; làm thay người nộp")
 	id := regexp.MustCompile(`name="revoke" value="(\w+)"`).FindStringSubmatch(page.text)[1]
-	act.expect(act.post("lan", "/admin/tokens", url.Values{"revoke": {id}}), http.StatusSeeOther)
+	act.expect(act.post("lan", "/admin/tokens", url.Values{"revoke": {id}, "sure": {"1"}}), http.StatusSeeOther)
 	act.expect(act.get("lan", "/admin/tokens"), http.StatusOK, "Chưa có.")
 }
 
@@ -328,7 +330,7 @@ func TestAdministratorCanAddEditAndRemoveWebhook(t *testing.T) {
 	act.expect(act.get("lan", "/admin/webhooks?change="+id), http.StatusOK, "Sửa webhook https://portal.example/in")
 	page = act.post("lan", "/admin/webhooks?change="+id, url.Values{"url": {"https://new.example/in"}, "secret": {"new"}})
 	act.expect(page, http.StatusOK, "<code>whsec_", "<b>https://new.example/in</b>")
-	act.expect(act.post("lan", "/admin/webhooks", url.Values{"remove": {id}}), http.StatusSeeOther)
+	act.expect(act.post("lan", "/admin/webhooks", url.Values{"remove": {id}, "sure": {"1"}}), http.StatusSeeOther)
 	act.expect(act.get("lan", "/admin/webhooks?dropped=0"), http.StatusOK, "Chưa có.", "bỏ 0 sự kiện")
 	act.expect(act.get("an", "/history"), http.StatusOK, "portal.example")
 }

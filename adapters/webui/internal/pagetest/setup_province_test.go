@@ -26,7 +26,9 @@ func TestSetupPageCreatesProvince(t *testing.T) {
 	act.expect(act.post("tinh-mau:lan", "/admin/members", url.Values{}), http.StatusUnprocessableEntity, "Hãy chọn một bảng")
 
 	act.load("language: 1\ndistrict: xa-a\nprovince: tinh-mau\nunits: {ubnd: {officers: {anh: [administrator]}}}\n")
-	act.expect(act.post("tinh-mau:lan", "/admin/members/slips", nil), http.StatusOK, "/password?invitation=xa-a.")
+	slips := again(url.Values{}, act.get("tinh-mau:lan", "/admin/members"))
+	act.expect(act.post("tinh-mau:lan", "/admin/members/slips", slips), http.StatusOK, "/password?invitation=xa-a.")
+	act.expect(act.post("tinh-mau:lan", "/admin/members/slips", slips), http.StatusConflict, "đã được gửi") // a reload
 	act.expect(act.post("anh", "/admin/members/slips", nil), http.StatusNotFound)
 	act.expect(act.post("anh", "/admin/members/slips?district=tinh-mau", nil), http.StatusForbidden)
 }
