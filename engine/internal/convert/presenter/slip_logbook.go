@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -87,21 +88,41 @@ func (c *Case) LogbookRow() view.SlipCase {
 		row.Notes = append(row.Notes, c.tr("Date of the result: %s", c.whoStated(stated)))
 	}
 
-	// Of the remaining values, the logbook records only the result's number, and how it was handed over and paid for.
+	row.Notes = append(row.Notes, c.numberNotes()...)
+
+	// Of the remaining values, the logbook records only how the result was handed over and paid for.
 	for _, field := range c.fields(c.Values()) {
 		switch field.Name {
 		case procedure.CollectedBy:
 			row.Recipient = field.Value
-		case procedure.ResultNumber:
-			if !c.File.IsWithdrawn(c.Machine, procedure.ResultNumber) || c.File.Voided { // a void must leave no gap in the numbers
-				row.Notes = append(row.Notes, field.Title+": "+field.Value)
-			}
 		case procedure.PostalCode:
 			row.Notes = append(row.Notes, field.Title+": "+field.Value)
 		}
 	}
 	row.Notes = append(row.Notes, c.feeNotes()...)
 	return row
+}
+
+// numberNotes returns the logbook's notes on the numbers of the case's results. The withdrawn numbers come first, so
+// that the office's series has no gap.
+func (c *Case) numberNotes() (notes []string) {
+	current := ""
+	if !c.File.IsWithdrawn(c.Machine, procedure.ResultNumber) {
+		current = c.Values()[procedure.ResultNumber]
+	}
+
+	isNoted := map[string]bool{record.NormalResultNumber(current): true}
+	for _, number := range c.History.ResultNumbers() {
+		text, isKnown := c.textOfFieldValue(&number.FieldValue)
+		if normal := record.NormalResultNumber(text); isKnown && !isNoted[normal] {
+			isNoted[normal] = true
+			notes = append(notes, c.tr("Withdrawn number: %s", text))
+		}
+	}
+	if current != "" {
+		notes = append(notes, c.title(c.Labels.Data, procedure.ResultNumber)+": "+current)
+	}
+	return notes
 }
 
 // reissueNotes returns the logbook's notes on withdrawn results, because its columns describe only the present one.

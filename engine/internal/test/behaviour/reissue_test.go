@@ -232,8 +232,8 @@ func TestRefusalSlipDoesNotShowDocumentNumberOfWithdrawnResult(t *testing.T) {
 		logbook, err := c.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipLogbook, From: calendar.DateOf(2026, 3, 1), Until: calendar.DateOf(2026, 4, 1)})
 		testcity.Must(t, err)
 		notes := strings.Join(logbook.Cases[0].Notes, "; ")
-		if strings.Contains(notes, "7/GP") || !strings.Contains(notes, want) {
-			t.Errorf("the logbook notes %q, want the number %q", notes, want)
+		if !strings.Contains(notes, "Số đã thu hồi: 7/GP") || !strings.Contains(notes, want) {
+			t.Errorf("the logbook notes %q, want the number %q, and 7/GP as withdrawn", notes, want)
 		}
 	}
 }

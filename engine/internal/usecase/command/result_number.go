@@ -127,7 +127,7 @@ func (x executor) numberHolder(
 		return "", err
 	}
 	for _, log := range logs {
-		holder, err := x.numberHolderIn(ctx, log, machine, number, sub.now)
+		holder, err := x.numberHolderIn(ctx, sub, log, machine, number)
 		if err != nil || holder != "" {
 			return holder, err
 		}
@@ -136,11 +136,12 @@ func (x executor) numberHolder(
 }
 
 // numberHolderIn searches one district for a result, such as a permit, that got the given reference number this year.
-// It returns the case number of the case that issued the result, or "" if the caller can see no such case.
+// It returns the case number of the case that issued the result, or "" if the caller can see no such case. The
+// case of sub does not count, because it may go back to a number that it has withdrawn.
 //
 // The district's ID is passed as "log". The reference number must be normalised by [record.NormalResultNumber].
 func (x executor) numberHolderIn(
-	ctx context.Context, log string, machine *procedure.Machine, number string, now time.Time,
+	ctx context.Context, sub *submission, log string, machine *procedure.Machine, number string,
 ) (string, error) {
 	// The index covers all years. An office uses each number about once a year, so the search still finds few cases.
 	text := record.ResultNumberSearchText(machine.Name, number)
@@ -157,6 +158,9 @@ func (x executor) numberHolderIn(
 	}
 
 	for _, id := range ids {
+		if id == sub.key.Case {
+			continue
+		}
 		other, err := x.Read.Case(ctx, store.Key{District: log, Case: id})
 		// If the caller is viewing a past time, a case opened since then is not found, so skip it. Skip a damaged case
 		// too, so that it does not block commands on other cases.
@@ -172,23 +176,20 @@ func (x executor) numberHolderIn(
 		if err != nil {
 			return "", err
 		}
-		if !isHidden && gotNumberInYearOf(other.History, number, now) {
+		if !isHidden && gotNumberInYearOf(other.History, number, sub.now) {
 			return other.Number, nil
 		}
 	}
 	return "", nil
 }
 
-// gotNumberInYearOf reports whether the case's result, such as a permit, has the given reference number and got it in
-// the same calendar year as now. A number that has since been corrected does not count, nor does that of a voided case.
-// The number must be normalised by [record.NormalResultNumber].
+// gotNumberInYearOf reports whether the case gave number to a result in the same calendar year as now, even if that
+// result has since been withdrawn. The number must be normalised by [record.NormalResultNumber].
 func gotNumberInYearOf(h *history.History, number string, now time.Time) bool {
 	year := h.Calendar.Local(now).Year()
-	givesNumber := func(e *history.Entry) bool {
-		return resultNumberIn(e.Data) == number && h.Calendar.Local(e.At).Year() == year
-	}
-	isCurrent := !h.Case.Voided && resultNumberIn(h.Case.Data) == number
-	return isCurrent && slices.ContainsFunc(h.Giving(procedure.ResultNumber), givesNumber)
+	return slices.ContainsFunc(h.ResultNumbers(), func(used history.ResultNumber) bool {
+		return record.NormalResultNumber(used.Input().Text) == number && h.Calendar.Local(used.At).Year() == year
+	})
 }
 
 // resultNumberIn returns the reference number of a result, such as a permit number, from a list of field values. The
