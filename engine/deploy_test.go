@@ -28,7 +28,7 @@ calendar: weekdays
 units: {desk: {title: Desk, head: alice, officers: {alice: [clerk]}}}
 roles: {clerk: desk}
 procedures: {permit: {version: %d}}`
-	const phone = "data: {phone: {type: string, title: Phone}}, "
+	const phone = "data: {phone: {type: string, personal: true, title: Phone}}, "
 	const without, optional, required = 1, 2, 3 // the versions of the procedure
 	openings := map[int]string{
 		without:  `open: {title: Receive, by: clerk, to: check}`,

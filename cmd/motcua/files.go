@@ -165,12 +165,17 @@ type parsedProcedure struct {
 	diagnostics source.Diagnostics
 }
 
-// readProcedureFile reads, compiles and lints a procedure file. It returns an error only if the file cannot be read;
-// problems in the content are in the result's diagnostics.
+// A compileFunc is [source.Procedure] or [source.Lint].
+type compileFunc func(
+	file string, text []byte, lookup func(name string) ([]byte, error),
+) (*procedure.Machine, *procedure.Definition, source.Diagnostics)
+
+// readProcedureFile reads and compiles a procedure file. It returns an error only if the file cannot be read; problems
+// in the content are in the result's diagnostics.
 //
 // If the procedure refers to other procedures, they are looked up in the file's folder, then with the given lookups,
 // and finally among the built-in procedures.
-func readProcedureFile(file string, given ...source.Lookup) (parsedProcedure, error) {
+func readProcedureFile(file string, compile compileFunc, given ...source.Lookup) (parsedProcedure, error) {
 	text, err := cli.ReadFile(file)
 	if text == nil { // a wrong encoding becomes a diagnostic, like any other fault of the content
 		return parsedProcedure{}, err
@@ -178,7 +183,7 @@ func readProcedureFile(file string, given ...source.Lookup) (parsedProcedure, er
 
 	lookup := firstOf(lookupInFolder(filepath.Dir(file)), firstOf(given...), procedures.Load)
 	parsed := parsedProcedure{text: text}
-	parsed.machine, parsed.definition, parsed.diagnostics = source.Lint(file, text, lookup)
+	parsed.machine, parsed.definition, parsed.diagnostics = compile(file, text, lookup)
 	return parsed, nil
 }
 
@@ -192,7 +197,7 @@ func readProcedure(arg string) (parsed parsedProcedure, err error) {
 		parsed.text = shipped
 		parsed.machine, parsed.definition, parsed.diagnostics = source.Procedure(arg+".yaml", shipped, procedures.Load)
 	case isPath(arg):
-		if parsed, err = readProcedureFile(arg); err != nil {
+		if parsed, err = readProcedureFile(arg, source.Procedure); err != nil { // the version may be published
 			return parsed, err
 		}
 	default:

@@ -196,7 +196,7 @@ func (a *app) lintProcedures(args []string, strict bool) error {
 	lint := admin.Lint{}
 	others := lookupInFiles(cli.ReadFile, files...) // the files may refer to each other
 	for _, file := range files {
-		parsed, err := readProcedureFile(file, others)
+		parsed, err := readProcedureFile(file, source.Lint, others)
 		// An error means that the file could not be read. Problems in its content are in parsed.diagnostics.
 		if unreadable, ok := errors.AsType[*cli.ExitError](err); ok {
 			a.PrintError(err)

@@ -33,7 +33,8 @@ type Result struct {
 // Write makes a backup by copying the engine's store into another store. The destination must be empty, and may be a
 // different kind of database. The backup shows one point in time, and does not block other writers. It contains the
 // journals, configuration logs and procedures. A full backup also contains the personal data, logins and secrets. Set
-// opts.ForAudit to omit those, and so make an audit copy.
+// opts.ForAudit to omit those, and so make an audit copy. Result.FreeText then names the text fields whose values the
+// copy still holds, because their procedures do not mark them as personal.
 //
 // An interrupted backup is useless, so use sqlite.WriteAtomically to get a file that is either complete or absent.
 //

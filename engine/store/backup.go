@@ -35,6 +35,9 @@ type BackupResult struct {
 	// BadFiles lists the files that are damaged or missing in the original, by case number. A restore lists only those
 	// of which the destination has no intact copy either.
 	BadFiles []BadFile
+	// FreeText names the text fields that are not marked as personal, and of which an audit copy therefore holds
+	// values. It maps the name of a procedure to the sorted names of its fields. It is nil for a full backup.
+	FreeText map[string][]string
 	// Sum is a digest of the copied journal entries and configuration logs. It is used to verify the copy.
 	Sum [sha256.Size]byte
 	// IsRepeat reports that a restore changed nothing, because the same backup had already been restored.

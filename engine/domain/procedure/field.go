@@ -32,6 +32,9 @@ type Field struct {
 	// Personal marks personal data. The journal stores only a hash commitment to the value, so that the value can be
 	// erased.
 	Personal bool
+	// NotPersonal states that a field which [Field.SeemsPersonal] is about no person, like "personal: false" in a file.
+	// It changes no hash, and is ignored if Personal is true.
+	NotPersonal bool
 	// Search lets users find cases by the field's value. The field must not be personal.
 	Search bool
 	// Computed, if not empty, is the source of the [Formula] that gives the field its value.

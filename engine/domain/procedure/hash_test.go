@@ -229,6 +229,12 @@ func TestEveryDefinitionValueIsHashed(t *testing.T) {
 			t.Fatalf("%s is a %s", l.path, l.value.Kind())
 		}
 		got := form(d)
+		if l.name == "NotPersonal" { // a published version may add it
+			if got.RulesHash != want.RulesHash || got.TextsHash != want.TextsHash {
+				t.Errorf("%s: both hashes must stay", l.path)
+			}
+			continue
+		}
 		if read && (got.RulesHash != want.RulesHash || got.TextsHash == want.TextsHash) {
 			t.Errorf("%s: rules hash must stay, texts hash change", l.path)
 		}

@@ -248,7 +248,9 @@ func formatField(field procedure.Field) (f form) {
 		f.set("values", values.flow())
 	}
 
-	f.set("personal", truth(field.Personal))
+	if field.Personal || field.NotPersonal {
+		f.set("personal", strconv.FormatBool(field.Personal))
+	}
 	f.set("search", truth(field.Search))
 	f.set("by", scalar(field.By))
 	f.set("min", formatBound(field.Min))

@@ -28,26 +28,38 @@ func Procedure(
 // asking for the applicant's name (C74), and if one person could both examine and decide a case (C75). Both may be
 // deliberate, so [Procedure] does not repeat these warnings on every load. They are not added if the file has errors.
 //
-// Lint also refuses a negative fee (C78). [Procedure] accepts one, because earlier releases have published such files.
+// Lint takes the file for a new version, and so also reports the errors of [Parsed.CheckNew].
 func Lint(
 	file string, b []byte, lookup func(name string) ([]byte, error),
 ) (*procedure.Machine, *procedure.Definition, Diagnostics) {
 	parsed := Read(b)
 	machine, def, diags := parsed.Compile(file, parsing(lookup))
-	if negativeAmount.MatchString(def.Fee.EN) {
-		pos := parsed.reader.positions.At("fee")
-		negative := procedure.Diagnostic{Code: "C78", Path: "fee"}
-		return nil, def, append(diags, Diagnostic{File: file, Line: pos.Line, Col: pos.Col, Diagnostic: negative}).sorted()
+	if refused := parsed.CheckNew(file); len(refused) > 0 {
+		return nil, def, append(diags, refused...).sorted()
 	}
 	if machine == nil || parsed.short == nil {
 		return machine, def, diags
 	}
 
 	for _, trap := range parsed.short.traps {
-		pos := parsed.reader.positions.At(trap.Path)
-		diags = append(diags, Diagnostic{File: file, Line: pos.Line, Col: pos.Col, Diagnostic: trap})
+		diags = append(diags, parsed.locate(file, trap))
 	}
 	return machine, def, diags.sorted()
+}
+
+// CheckNew returns the errors that refuse only a new version: a negative fee (C78), and a field that must say whether
+// it is personal (C98). [Parsed.Compile] accepts both, because earlier releases have published such files.
+func (p *Parsed) CheckNew(file string) (diags Diagnostics) {
+	if negativeAmount.MatchString(p.Definition.Fee.EN) {
+		diags = append(diags, p.locate(file, procedure.Diagnostic{Code: "C78", Path: "fee"}))
+	}
+	for _, field := range p.Definition.Data {
+		if field.LacksPersonal() {
+			unmarked := procedure.Diagnostic{Code: "C98", Path: "data." + field.Name, Args: []string{field.Name}}
+			diags = append(diags, p.locate(file, unmarked))
+		}
+	}
+	return diags.sorted()
 }
 
 // negativeAmount matches a fee such as "-5" or "-5.000 đồng". It does not match a longer text, in which the dash
@@ -153,10 +165,15 @@ func (p *Parsed) Compile(
 		if p.short != nil { // translate the path in the expanded procedure to a path in the file
 			f.Path = p.short.origin(f.Path)
 		}
-		pos := p.reader.positions.At(f.Path)
-		diags = append(diags, Diagnostic{File: file, Line: pos.Line, Col: pos.Col, Diagnostic: f})
+		diags = append(diags, p.locate(file, f))
 	}
 	return machine, def, diags.sorted()
+}
+
+// locate adds to f the name of the file, and the line and column of f.Path.
+func (p *Parsed) locate(file string, f procedure.Diagnostic) Diagnostic {
+	pos := p.reader.positions.At(f.Path)
+	return Diagnostic{File: file, Line: pos.Line, Col: pos.Col, Diagnostic: f}
 }
 
 // Parse parses a procedure's YAML file without compiling it. It returns the definition, the line and column of each
@@ -354,7 +371,10 @@ func fieldKeys(f *procedure.Field, name string) mapping {
 		key("values", decodeFunc(func(r *reader, n *node, path string) {
 			f.Values, f.Titles = r.enumValues(n, path)
 		})),
-		key("personal", boolean(&f.Personal)),
+		key("personal", decodeFunc(func(r *reader, n *node, path string) {
+			f.Personal = r.boolean(n, path)
+			f.NotPersonal = !f.Personal
+		})),
 		key("search", boolean(&f.Search)),
 		key("by", word(&f.By)),
 		key("min", with(&f.Min, (*reader).bound)),

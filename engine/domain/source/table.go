@@ -92,6 +92,10 @@ type TableItem struct {
 	IsOptional bool
 	Type       string // for fields only
 	IsPersonal bool   // for fields only: whether the value is personal data
+
+	// LacksPersonal is set by [ReadTable] for a field that must say whether it is personal, and does not (error C98).
+	// The author answers with IsPersonal or IsNotPersonal. With neither, [Table.File] leaves the question open.
+	LacksPersonal, IsNotPersonal bool
 }
 
 // ReadTable converts b, a short-form procedure file, into a [Table] for editing. The table shows texts in lang.
@@ -309,9 +313,21 @@ func (t *Table) items(root *node, section string) (list []TableItem) {
 			IsOptional: slices.ContainsFunc(mapsWithNeeds(root), listsAsOptional),
 			Type:       entry.value.get("type").String(),
 			IsPersonal: entry.value.isTrue("personal"),
+
+			LacksPersonal: section == "data" && lacksPersonal(name, entry.value),
 		})
 	}
 	return list
+}
+
+// lacksPersonal is [procedure.Field.LacksPersonal] for the YAML map that declares the named field.
+func lacksPersonal(name string, declared *node) bool {
+	field := procedure.Field{
+		Name:     name,
+		Type:     procedure.Type(declared.get("type").String()),
+		Computed: declared.get("computed").String(),
+	}
+	return declared.get("personal") == nil && field.SeemsPersonal()
 }
 
 // mapsWithNeeds returns the YAML maps in a short-form procedure file that can have a "needs" key, which lists input

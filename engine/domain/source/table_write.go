@@ -509,7 +509,8 @@ func (item TableItem) asNeed() string {
 // putItem writes one document or data field into section, the YAML map that declares such items. A field is always
 // written as a map, whereas a document may be just a title.
 func putItem(section *node, item TableItem, isField bool, lang i18n.Lang) {
-	if isField && section.get(item.Name) == nil { // a new field
+	isNew := section.get(item.Name) == nil
+	if isField && isNew {
 		section.put(item.Name, &node{kind: mapNode, flow: true})
 	}
 
@@ -535,8 +536,14 @@ func putItem(section *node, item TableItem, isField bool, lang i18n.Lang) {
 			entry.put(limit, nil)
 		}
 	}
+
+	// The editor offers a new field as personal, so the author has chosen otherwise if it is not.
+	isDeclined := item.IsNotPersonal || isNew || entry.isTrue("personal")
 	// The compiler rejects a personal field of type district.
 	entry.putFlag("personal", item.IsPersonal && item.Type != string(procedure.District))
+	if isDeclined && lacksPersonal(item.Name, entry) {
+		entry.put("personal", &node{kind: boolNode, text: "false"})
+	}
 }
 
 // putNeeds updates a procedure file after its documents and fields have been edited. It rewrites the "needs" lists,

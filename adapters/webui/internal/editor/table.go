@@ -134,6 +134,7 @@ func addTable(req *ui.Request, page *editorPage, cells *source.Table) {
 	}
 	for i := range page.Diagnostics {
 		diag := &page.Diagnostics[i]
+		table.askWhetherPersonal(req, diag)
 		diag.Cell, diag.Place = table.locate(diag.Path, req.Lang)
 		table.Invalid[diag.Cell] = table.Invalid[diag.Cell] || !diag.Warning
 	}
@@ -174,6 +175,14 @@ func askForDecidingStep(req *ui.Request, p *editorPage) {
 			f.Path = "steps"
 			f.Message = req.Tr("Choose the one step that decides the case.")
 		}
+	}
+}
+
+// askWhetherPersonal rewords diag if it is error C98, because a user of the table ticks a box and writes no YAML.
+func (t *editorTable) askWhetherPersonal(req *ui.Request, diag *diagnosticLine) {
+	i := slices.IndexFunc(t.Fields, func(field source.TableItem) bool { return diag.Path == "data."+field.Name })
+	if diag.Code == "C98" && i >= 0 {
+		diag.Message = req.Tr("“%s” seems to be about a person. Tick “personal”, so that its values can be erased, or “not personal” to keep them for good.", t.Fields[i].Title)
 	}
 }
 
@@ -301,6 +310,8 @@ func (c postedCells) items(key string) (items []source.TableItem) {
 			Type:       c.text(key+".type", i),
 			IsOptional: c.isTicked(key+".optional", i),
 			IsPersonal: c.isTicked(key+".personal", i),
+
+			IsNotPersonal: c.isTicked(key+".not_personal", i),
 		})
 	}
 	return items

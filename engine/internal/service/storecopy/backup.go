@@ -201,6 +201,7 @@ type copiedCase struct {
 	absent map[journal.Commitment]expectedValue
 
 	isConfidential bool
+	procedure      string // the name of the case's procedure; set only for an audit copy
 }
 
 // readStart reads the data that must not be newer than the copied logs: the cursors of background work, the length of

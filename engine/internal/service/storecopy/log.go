@@ -41,6 +41,9 @@ func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64
 		} else if entry.Kind == journal.Erased {
 			c.erased = append(c.erased, erasure{key: store.Key{District: log.Name, Case: rec.Case}, entry: *entry})
 		}
+		if entry != nil && c.options.ForAudit {
+			c.noteFreeText(log.caseOf(rec.Case), entry)
+		}
 
 		if len(batch) > 0 && batch[len(batch)-1].add(rec, entry) {
 			continue
