@@ -103,7 +103,7 @@ func TestProcedureTestReadsScenariosAndNeverUpdatesMistakes(t *testing.T) {
 func TestScenarioSetsFieldsThatAreNamedLikeItsOptions(t *testing.T) {
 	permit := strings.NewReplacer(
 		"data: {site:", "data: {district: {type: string, title: Area}, applicant:",
-		"needs: [site]", "needs: [applicant]",
+		"needs: [site,", "needs: [applicant,",
 		"title: Validate,", "title: Validate, needs: [district],",
 	).Replace(readGuide(t, readmePermit))
 	const scenario = "02/03/2026 09:00 clerk open permit applicant=Ann\n02/03/2026 10:00 clerk validate district=Soho\n"

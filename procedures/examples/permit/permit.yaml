@@ -1,12 +1,12 @@
 language: 1
 procedure: permit
-version: 1
+version: 2
 title: Street café permit
 legal: {basis: [Bylaw 7]}
 roles: {clerk: Clerk, inspector: Inspector}
-data: {site: {type: string, title: Address}}
+data: {site: {type: string, title: Address}, full_name: {type: string, personal: true, title: Name}}
 timers: {decision: {title: Time to decide, within: 7 working days, basis: [Bylaw 7]}}
-open: {title: Receive, by: clerk, needs: [site], to: check}
+open: {title: Receive, by: clerk, needs: [site, "full_name?"], to: check}
 states:
   check:
     owner: clerk
