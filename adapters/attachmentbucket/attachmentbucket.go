@@ -11,7 +11,7 @@
 // tool can copy attachments between a folder and a bucket.
 //
 // A new upload is unattached until a case refers to it. During that time, an empty marker object "new/3fa9…" exists as
-// well. The content itself is never copied or moved, so it cannot reappear after it has been erased.
+// well. Attaching neither copies nor moves the content, so it cannot reappear after it has been erased.
 //
 // The API of this package may change in any release.
 package attachmentbucket

@@ -92,7 +92,7 @@ func (c *call) chooseClient() error {
 	if isAnonymous && !isPublic(c.operation) {
 		return newProblem(web.CodeSignedOut, c.lang)
 	}
-	c.client = c.engine.As(c.caller).InLanguage(c.lang)
+	c.client = c.engine.As(c.caller).Remote().InLanguage(c.lang)
 	return nil
 }
 

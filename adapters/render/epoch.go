@@ -42,6 +42,7 @@ func approvalText(v admin.Approval, lang i18n.Lang) string {
 		p.Line("%s", v.Effects().In(lang))
 	}
 	restoredAccessText(p, v)
+	lostFilesText(p, v.LostFiles)
 	return epochsText(backup.Epochs{Epochs: v.Epochs}, lang) + p.String()
 }
 
@@ -73,4 +74,21 @@ func restoredAccessText(p *Printer, v admin.Approval) {
 		p.Line("%s", p.Tr("The approval revokes these tokens and suspends these webhooks, except those that you reinstate:"))
 	}
 	p.Table("  ", len(rows[0]), rows...)
+}
+
+// lostFilesText names the attachments of the cases that a restore has lost, and says what the approval does to them.
+func lostFilesText(p *Printer, lost *admin.LostFiles) {
+	switch {
+	case lost == nil:
+		return
+	case lost.MayBeNeeded:
+		p.Line("%s", p.Tr("No case here refers to these files. They stay among the attachments, because another database, a backup or a damaged case may need them:"))
+	case lost.MovedTo == "":
+		p.Line("%s", p.Tr("The approval sets aside these files of lost cases:"))
+	default:
+		p.Line("%s", p.Tr("These files of lost cases were moved to %s. No erasure reaches them there, so delete them once the cases have been entered again:", lost.MovedTo))
+	}
+	for _, name := range lost.Names {
+		p.Line("  %s", name)
+	}
 }

@@ -120,7 +120,7 @@ func (b *batch) claimAndWrite(change *store.Change, district *districtRow) (stor
 		return outcome, err
 	}
 	command := change.Command()
-	_, err = b.exec(sqlSetClaim, district.ID, district.Name, store.ClaimKind, claim.Name, command[:])
+	_, err = b.exec(sqlSetItem, district.ID, district.Name, store.ClaimKind, claim.Name, command[:])
 	return outcome, err
 }
 

@@ -238,6 +238,11 @@ func (s *Store) prepareWriter(ctx context.Context, config Config) (err error) {
 	if err := s.recordPlace(ctx); err != nil {
 		return err
 	}
+	if !config.draft { // a backup becomes a database of its own only when it is put into use
+		if err := s.identify(ctx); err != nil {
+			return err
+		}
+	}
 
 	if config.Virtual {
 		return s.makeVirtual(ctx)

@@ -25,6 +25,8 @@ var errOverwritten = fmt.Errorf("%w: it has been overwritten", ErrDisplaced)
 type place struct {
 	path      string      // the absolute path of the database
 	walPath   string      // the absolute path of its -wal
+	name      string      // the file's own name, and not that of a link to it; never changes
+	inode     uint64      // never changes
 	file, wal fs.FileInfo // wal is nil if the database has no -wal
 	err       error       // the ErrDisplaced with which all writes now fail, or nil
 	rescued   string      // the path of the copy that Rescue has saved, or ""
@@ -45,7 +47,11 @@ func (s *Store) recordPlace(ctx context.Context) (err error) {
 	s.place.walPath = RealPath(s.place.path) + "-wal"
 	s.place.wal, _ = os.Stat(s.place.walPath) // the temporary database of WriteAtomically has no -wal
 	s.place.file, err = os.Stat(s.place.path)
-	return err
+	if err != nil {
+		return err
+	}
+	s.place.name, s.place.inode = filepath.Base(RealPath(s.place.path)), inodeOf(s.place.file)
+	return nil
 }
 
 // check returns [ErrDisplaced] if the database file or its -wal has been deleted, moved or replaced since it was
@@ -140,7 +146,11 @@ func (s *Store) vacuumInto(ctx context.Context, f *os.File) error {
 	if err := f.Close(); err != nil {
 		return err
 	}
-	if _, err := s.conn.ExecContext(context.WithoutCancel(ctx), "vacuum into ?", f.Name()); err != nil {
+	ctx = context.WithoutCancel(ctx)
+	if _, err := s.conn.ExecContext(ctx, "vacuum into ?", f.Name()); err != nil {
+		return err
+	}
+	if err := forgetPlace(ctx, f.Name()); err != nil {
 		return err
 	}
 	return syncFile(f.Name(), os.O_RDWR)

@@ -70,7 +70,7 @@ const (
 
 	sqlPutItem   = `insert into item (district_id, district, kind, name, value) values (?1, ?2, ?3, ?4, ?5)`
 	sqlItemValue = `select value from item where district_id = ?1 and kind = ?2 and name = ?3`
-	sqlSetClaim  = sqlPutItem + ` on conflict do update set value = excluded.value`
+	sqlSetItem   = sqlPutItem + ` on conflict do update set value = excluded.value`
 	sqlEraseItem = `delete from item where district_id = ?1 and kind = ?2 and name = ?3`
 
 	// sqlErasablePages selects the b-tree pages of the table "item" and its indexes. If ?1 is true, it also selects

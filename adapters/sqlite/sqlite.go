@@ -62,6 +62,7 @@ type Store struct {
 	version     int64               // the number of migrations
 	wasUpgraded bool                // Open has migrated the file from an older schema
 
+	isCopy    atomic.Bool // see IsCopy
 	isSuspect atomic.Bool // a statement has reported corruption since WatchFile last checked the file
 
 	writeLock chan struct{} // a mutex; it is a channel so that a context can cancel the wait

@@ -25,13 +25,15 @@ func recoverApproveCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "approve",
 		Short: app.Tr("Approve a restored database, so that it sends messages and accepts tokens"),
-		Long: app.Tr("Approve a database that was restored, relocated or rolled back. Until then, it sends no messages, " +
-			"deletes no\nbackups and accepts no API tokens. Officers can sign in and work meanwhile. Never approve " +
-			"a test copy.\n\nThe database may have lost the revocation of a token, or the removal of a webhook. The " +
+		Long: app.Tr("Approve a database that was restored, copied, relocated or rolled back. Until then, it sends no " +
+			"messages,\ndeletes no backups and accepts no API tokens. Officers can sign in and work meanwhile, except " +
+			"on the\nconfidential cases from before a restore. Never approve a test copy.\n\n" +
+			"The database may have lost the revocation of a token, or the removal of a webhook. The " +
 			"approval therefore\nrevokes all earlier tokens and suspends all earlier webhooks, except those that " +
 			"--reinstate names.\n--dry-run lists them.\n\nFirst repeat the lost transitions and reopenings of cases. " +
 			"After the approval, each applicant with an\nopen case gets one message with its status, and the waiting " +
-			"notifications are sent."),
+			"notifications are sent. The files of lost\ncases are named, and set aside unless another database shares " +
+			"the attachments."),
 		Example: "  motcua recover approve --dry-run\n  motcua recover approve",
 		Args:    cobra.NoArgs,
 		RunE: app.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
@@ -103,10 +105,7 @@ func (s *session) adviseOfReopening() {
 // after a restore or a rollback, and until then it sends no messages and accepts no API tokens. The advice explains how
 // to approve, what to do first, and what will happen afterwards.
 func (s *session) adviseOfApproval(ctx context.Context) {
-	doc, err := admin.For(s.Client).Approval(ctx)
-	if err != nil {
-		return // `motcua recover approve` will report the error
-	}
+	doc, _ := admin.For(s.Client).Approval(ctx) // `motcua recover approve` will report any error
 	if len(doc.Epochs) == 0 {
 		return
 	}

@@ -22,7 +22,7 @@ import (
 
 // Approval describes the approval that a database needs after it was restored or relocated, or has lost work. Each such
 // event begins a new epoch of the database. Until an administrator approves the epoch, no messages are sent and no
-// tokens are accepted.
+// tokens are accepted. If work was lost, the pages and the HTTP API also hold back the older confidential cases.
 type Approval struct {
 	Epochs []view.Epoch `json:"epochs"` // the epochs that await approval, or that were just approved; empty if there are none
 	// Messages is the number of messages that applicants get after the approval. It includes status updates for open
@@ -34,6 +34,9 @@ type Approval struct {
 	// Webhooks lists the webhooks from before the epochs. The approval reinstates those that it names, and suspends the
 	// others.
 	Webhooks []RestoredWebhook `json:"webhooks"`
+	// LostFiles lists the attachments of the cases that were lost. It is omitted if there are none, if other districts
+	// still await approval, or if the caller is not the server's operator.
+	LostFiles *LostFiles `json:"lost_files,omitempty"`
 	// Base is a fingerprint of the listed epochs. Send it back when approving, so that a later epoch is not approved by
 	// accident.
 	Base   string `json:"base"`
@@ -42,7 +45,16 @@ type Approval struct {
 
 // Effects returns a text for display that explains what will happen once the restored database is approved.
 func (a Approval) Effects() i18n.Text {
-	return i18n.T("After the approval, notifications are sent, and the files that were erased meanwhile are deleted. The server resumes deleting its own nightly backups except the newest 14; it deletes no other backup. Number of messages that will tell applicants the status of their case: %d.", a.Messages)
+	effects := i18n.T("After the approval, notifications are sent, and the files that were erased meanwhile are deleted. The server resumes deleting its own nightly backups except the newest 14; it deletes no other backup.")
+	messages := i18n.T("Number of messages that will tell applicants the status of their case: %d.", a.Messages)
+	files := i18n.T("The files of lost cases are set aside, unless another database shares the attachments.")
+	switch {
+	case slices.ContainsFunc(a.Epochs, view.Epoch.IsCopy):
+		files = i18n.T("A copy never deletes the files of its original, even when they are erased. If it is to replace the original, back it up and restore that backup instead.")
+	case !slices.ContainsFunc(a.Epochs, view.Epoch.IsLoss):
+		return i18n.Join([]i18n.Text{effects, messages}, " ")
+	}
+	return i18n.Join([]i18n.Text{effects, files, messages}, " ")
 }
 
 // Precautions returns a checklist for display, which tells an administrator what to do before approving a restored
@@ -51,7 +63,7 @@ func (Approval) Precautions() []i18n.Text {
 	return []i18n.Text{
 		i18n.T("Approve only the one database that is in use, never a copy for testing."),
 		i18n.T("Before you approve, repeat any security changes that the database has lost: reset passwords, repeat erasures and remove officers from their posts again."),
-		i18n.T("If officers were excluded from confidential cases and that change was lost, exclude them again at once, because they can now read those cases."),
+		i18n.T("Before you approve, have the server's operator repeat on the command line any lost exclusions from confidential cases. The pages hold those cases back only until the approval; repeat their other lost actions after it."),
 		i18n.T("Reinstate only the tokens and webhooks that were still in use, and have not been changed since the backup. If you add a lost webhook again, the program that receives its events must fetch the cases again."),
 		i18n.T("Repeat the lost actions on cases, including reopenings. Otherwise an applicant may be notified again of a result that was withdrawn."),
 		i18n.T("Stop the payment program from making refunds until the cashier has re-entered the payments that the restore lost. Until then, motcua may refuse a valid payment, which must not be refunded."),
@@ -64,6 +76,8 @@ func (Approval) Precautions() []i18n.Text {
 // The result's Epochs field is empty if no approval is needed. If the engine sends notifications (see package
 // notification), the result also counts the messages that will be sent after the approval.
 //
+// For the server's operator, Approval also looks for the files of lost cases, which reads all journals.
+//
 // It covers the client's district, including any districts that were merged into it. If the client has no district, it
 // covers every district in which the caller has [auth.OpEpochApprove].
 //
@@ -75,6 +89,9 @@ func (c Client) Approval(ctx context.Context) (Approval, error) {
 		return Approval{}, err
 	}
 	doc, _, err := call.approval(ctx)
+	if err == nil && call.IsOperator {
+		err = call.handleLostFiles(ctx, &doc, false)
+	}
 	return doc, cmp.Or(err, call.unreachableDistrictsError())
 }
 
@@ -88,6 +105,9 @@ func (c Client) Approval(ctx context.Context) (Approval, error) {
 // The database may have lost the revocation of a token, or the removal of a webhook. So reinstate lists the IDs of the
 // tokens and webhooks that are to work again. Approve revokes the other tokens in Approval.Tokens, and suspends the
 // other webhooks in Approval.Webhooks. It returns [errs.ErrNotFound] for an unknown ID, and changes nothing.
+//
+// The approval of the last waiting district also sets aside the files of lost cases, and logs their names; see
+// [LostFiles]. If the attachment storage fails, nothing is approved.
 //
 // First call [Client.Approval] to list the pending approvals, and pass the Base field of its result to Approve. If that
 // list has changed between the two calls, Approve returns [errs.ErrConflict]. Pass "" to skip this check. Approve does
@@ -114,7 +134,11 @@ func (c Client) Approve(ctx context.Context, base string, reinstate ...string) (
 	if err := call.chooseReinstated(checkCtx, &doc, reinstate); err != nil {
 		return Approval{}, err
 	}
-	// Do this first, so that they do not work even for a moment.
+	// Do this before the approval is recorded, because otherwise a failure would never be retried.
+	if err := call.handleLostFiles(checkCtx, &doc, true); err != nil {
+		return Approval{}, err
+	}
+	// End the other tokens and webhooks first, so that they do not work even for a moment.
 	if err := call.dropUnnamed(ctx, &doc); err != nil {
 		return Approval{}, err
 	}

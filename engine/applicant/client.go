@@ -46,6 +46,7 @@ func WithLogin(eng *engine.Engine, service *view.Service, id string) *Client {
 //   - It has access to one case only, and cannot file or withdraw an application.
 //   - It can download the result only if the applicant chose to get the result online.
 //   - For a confidential case, it does not see the office's reasons or any issued document.
+//   - It is refused a confidential case from before a restore, until the database is approved.
 func WithReceipt(ctx context.Context, eng *engine.Engine, number, code string) (*Client, error) {
 	operator := eng.Operator()
 	ctx, call, err := apicall.Begin(ctx, apicall.Unwrap(operator), apicall.Query)

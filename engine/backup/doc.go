@@ -28,7 +28,8 @@
 //
 // A quarantined district sends no notifications or webhooks, calls no handler of [engine.Engine.On] or
 // [engine.Engine.Work], and accepts no API tokens. A backup that is opened for a test therefore contacts nobody.
-// Commands and timers work as usual, and their entries are delivered after the approval.
+// Commands and timers work as usual, and their entries are delivered after the approval. The confidential cases from
+// before the loss, however, are hidden from the pages, the HTTP API and applicants with a receipt.
 //
 // Nor does a quarantined district delete a file that the original database or a backup may need. An erasure makes such
 // a file unreachable, and the approval deletes it. The approval revokes the old tokens and suspends the old webhooks,
@@ -36,7 +37,8 @@
 //
 // The engine begins an epoch by itself
 //
-//   - before it first writes to a backup or to a copy of a PostgreSQL database;
+//   - before it first writes to a backup, to an SQLite file that was copied beside its original, or to a copy of a
+//     PostgreSQL database;
 //   - when a district's log or configuration log is shorter than the engine has seen it before;
 //   - after every promotion of a standby server.
 //

@@ -49,12 +49,12 @@ func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID
 
 		// Only the first entry of a case has an Opening. Checking it is enough, because a migration to another
 		// procedure version never changes whether a case is confidential.
-		if entry.Opening != nil && !query.withConfidential {
-			version, err := c.Node.Machines.Pinned(ctx, &entry)
+		if entry.Opening != nil {
+			isOmitted, err := c.omits(ctx, query, rec.Case, &entry)
 			if err != nil {
 				return err
 			}
-			if version.Confidential {
+			if isOmitted {
 				omitted[rec.Case] = true
 			}
 		}
@@ -64,6 +64,19 @@ func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID
 		}
 		return visit(rec.Case, &entry)
 	})
+}
+
+// omits reports whether the case that begins with the entry opening is confidential, and is either not asked for or
+// hidden from the caller.
+func (c *call) omits(ctx context.Context, query logQuery, id uuid.UUID, opening *journal.Entry) (bool, error) {
+	version, err := c.Node.Machines.Pinned(ctx, opening)
+	if err != nil || !version.Confidential {
+		return false, err
+	}
+	if !query.withConfidential {
+		return true, nil
+	}
+	return c.Rights.HidesMention(ctx, store.Key{District: query.district, Case: id})
 }
 
 // readRecords calls visit for every stored journal record of the cases that the query selects. It uses the stored case

@@ -553,12 +553,12 @@ func (a *Access) checkToken(ctx context.Context, token *grant) error {
 
 	// Check this last. The error tells the program to keep its token and retry, which would be wrong advice for an
 	// invalid token.
-	if state.AwaitsApproval() {
-		return &errs.Error{
-			Kind:    ErrUnapproved,
-			Message: i18n.T("the database was restored or relocated, and no administrator has approved it yet"),
-			Hint:    i18n.T("keep the token, and try again later"),
-		}
+	if !state.AwaitsApproval() {
+		return nil
 	}
-	return nil
+	message := i18n.T("the database was restored or relocated, and no administrator has approved it yet")
+	if !state.IsApproved(state.LastRestore()) {
+		message = i18n.Join([]i18n.Text{message, view.HeldBackNotice()}, "; ")
+	}
+	return &errs.Error{Kind: ErrUnapproved, Message: message, Hint: i18n.T("keep the token, and try again later")}
 }

@@ -476,6 +476,15 @@ type AttachmentImporter interface {
 	Sync(ctx context.Context) error
 }
 
+// AttachmentLister is an optional interface of [Attachments], with which the approval of a restore finds the files of
+// lost cases, and moves them away.
+type AttachmentLister interface {
+	// Attached returns the size of each attached file, by name.
+	Attached(ctx context.Context) (map[string]int64, error)
+	// SetAside moves attached files to a place where no other method finds them, and returns that place for display.
+	SetAside(ctx context.Context, names []string) (location string, err error)
+}
+
 // Attachment is an uploaded file that is open for reading.
 type Attachment struct {
 	io.ReadSeekCloser

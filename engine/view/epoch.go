@@ -19,6 +19,7 @@ type Epoch struct {
 	// Cause is why the epoch began:
 	//
 	//   - "restore": the database was restored from a backup.
+	//   - "copied": the database file was copied beside its original.
 	//   - "promotion": a standby server took over, and nothing is known to be missing.
 	//   - "failover": a standby server took over, and lacks some data.
 	//   - "shrunk": a log was found to be shorter than before.
@@ -33,7 +34,8 @@ type Epoch struct {
 	// LastNumber is the last case number that survived. It is omitted if the district had not issued a number recently.
 	LastNumber string `json:"last_number,omitempty"`
 	// AwaitsApproval reports whether an administrator has yet to confirm that this database is the one in use. Until
-	// then, the district sends no messages and accepts no API tokens.
+	// then, the district sends no messages and accepts no API tokens. If work may have been lost, the district also
+	// holds back its older confidential cases.
 	AwaitsApproval bool `json:"awaits_approval,omitempty"`
 
 	Zone calendar.Zone `json:"-"`
@@ -80,6 +82,19 @@ func (e Epoch) IsReopened() bool { return configlog.Cause(e.Cause) == configlog.
 // HasLeft serves motcua's own pages, and may change in any release.
 func (e Epoch) HasLeft() bool { return configlog.Cause(e.Cause) == configlog.Left }
 
+// IsCopy reports whether the epoch began because the database file was copied beside its original.
+//
+// IsCopy serves motcua's own pages, and may change in any release.
+func (e Epoch) IsCopy() bool { return configlog.Cause(e.Cause) == configlog.Copied }
+
+// HeldBackNotice says why confidential cases are missing while a restored database awaits approval. Everybody gets the
+// same words, so that they reveal no case. The text has no initial capital or full stop.
+//
+// HeldBackNotice serves motcua's own pages, and may change in any release.
+func HeldBackNotice() i18n.Text {
+	return i18n.T("after a restore, earlier confidential cases are not available until an administrator approves the database")
+}
+
 // epochCauses holds the clause with which [Epoch.Message] begins for each kind of data loss.
 var epochCauses = map[configlog.Cause]i18n.Text{
 	configlog.Restored:   i18n.T("the database was restored from a backup"),
@@ -102,6 +117,8 @@ func (e Epoch) Message() i18n.Text {
 		return i18n.T("the district was relocated to another database at %s, and is read-only here", at)
 	case e.IsReopened():
 		return i18n.T("the relocation was cancelled, and the district is open here again; any work done in the other database from %s to %s is lost", since, at)
+	case e.IsCopy():
+		return i18n.T("this database is a copy of another file in its folder, and lacks what was done there after %s", since)
 	case !e.IsLoss(): // the district has arrived; the only other lossless cause, leaving, is handled above
 		return i18n.T("the district was relocated here from another database at %s", at)
 	}

@@ -50,6 +50,7 @@ type Cause string
 // been lost.
 const (
 	Restored   Cause = "restore"   // the database is a copy, such as a restored backup
+	Copied     Cause = "copied"    // the database file was copied beside its original
 	Promoted   Cause = "promotion" // a standby database took over, and no server has noticed missing data
 	FailedOver Cause = "failover"  // a standby database took over, and lacks data that a server has seen
 	Shrunk     Cause = "shrunk"    // a server found that a log had become shorter

@@ -6,21 +6,24 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
+	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // ByReceipt authenticates an applicant by the case number and the secret code that are printed on their receipt, and
 // returns the key of the case. The call must have the operator's permissions.
 //
 // An unknown number causes the same ErrUnauthenticated as a wrong code, so that the error does not reveal which numbers
-// exist.
+// exist. So does a confidential case that is held back after a restore.
 func (c *Call) ByReceipt(ctx context.Context, number, code string) (store.Key, error) {
 	candidates, err := c.Find.CasesOnReceipt(ctx, number)
 	if err != nil && !errors.Is(err, errs.ErrNotFound) {
@@ -44,12 +47,35 @@ func (c *Call) ByReceipt(ctx context.Context, number, code string) (store.Key, e
 		if err != nil {
 			return store.Key{}, err
 		}
-		if exists && onReceipt == candidate {
+		if !exists || onReceipt != candidate {
+			continue
+		}
+
+		holder := c.Scope
+		holder.Applicant = snapshot.Applicant{Receipt: candidate}
+		isHidden, err := c.With(holder).Rights.Hides(ctx, candidate)
+		if err != nil {
+			return store.Key{}, err
+		}
+		if !isHidden {
 			return candidate, nil
 		}
 	}
-	return store.Key{}, errs.New(errs.ErrUnauthenticated, "no case matches that number and eight-letter code").
+	return store.Key{}, c.wrongReceiptError(ctx)
+}
+
+// wrongReceiptError returns the error for every receipt that gives no access. While any district holds back
+// confidential cases, the error says so whatever was typed.
+func (c *Call) wrongReceiptError(ctx context.Context) error {
+	err := errs.New(errs.ErrUnauthenticated, "no case matches that number and eight-letter code").
 		WithHint("check the receipt, and type the whole number; if both are right, please ask at the desk")
+
+	unapproved, _ := c.Today.Node.Districts.Unapproved(ctx) // an unreadable district costs only the explanation
+	hasLostWork := func(meta *configlog.Metadata) bool { return !meta.LastLoss.Before(meta.UnapprovedSince) }
+	if slices.ContainsFunc(unapproved, hasLostWork) {
+		err.Message = i18n.Join([]i18n.Text{err.Message, view.HeldBackNotice()}, "; ")
+	}
+	return err
 }
 
 // codeMatches reports whether code is a valid receipt code for the case with the given key. The code of any case in the

@@ -46,7 +46,7 @@ func (s *Server) NewRequest(w http.ResponseWriter, r *http.Request) *Request {
 // Load sets the fields that every signed-in page needs: Client, Now, UntrustedClock, Home and Cal. User must already be
 // set.
 func (req *Request) Load() (err error) {
-	req.Client = req.Engine.As(req.User).InLanguage(req.Lang)
+	req.Client = req.Engine.As(req.User).Remote().InLanguage(req.Lang)
 
 	if req.Now, err = req.Engine.Now(req.Ctx()); err != nil {
 		return err

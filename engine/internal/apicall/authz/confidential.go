@@ -53,18 +53,22 @@ func (c *Checker) actorIn(ctx context.Context, district string) string {
 }
 
 // IsHidden reports whether a case must be treated as if it did not exist, because the caller may not know of it. A case
-// is hidden in three situations:
+// is hidden in four situations:
 //
 //   - The caller is an external program, and its permissions do not cover the case.
 //   - The caller works at another district's front desk, and may see only the cases that the desk received. This case
 //     is not one of them.
 //   - The case is confidential, and the caller may not read it.
+//   - The case is confidential, and held back after a restore; see [Checker.isHeldBack].
 //
 // The district's auditors may know of every case there, even if they may not read its personal data, unless they are
 // excluded from it. So may the server's operator, unless acting for an officer.
 func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file *casefile.Case) (bool, error) {
 	if !file.Started() { // a safeguard: a case without entries has nothing to hide
 		return false, nil
+	}
+	if isHeld, err := c.isHeldBack(ctx, machine, file); err != nil || isHeld {
+		return isHeld, err
 	}
 	// For an external program, isServed alone decides. It never lets a program see a confidential case.
 	if c.Who.Service != nil {
@@ -126,10 +130,11 @@ func (c *Checker) localOfficer(ctx context.Context, district string) (string, er
 }
 
 // hidesFromAuditor is [Checker.Hides] for a caller who sees all of the district's cases, apart from those from which
-// they are excluded. It does not hide a damaged case, because the auditor has to report the damage.
+// they are excluded and those that are held back. It does not hide a damaged case, because the auditor has to report
+// the damage.
 func (c *Checker) hidesFromAuditor(ctx context.Context, key store.Key) (bool, error) {
 	officer, err := c.localOfficer(ctx, key.District)
-	if err != nil || officer == "" { // no need to load the case
+	if err != nil || officer == "" && !c.isRemote() { // no need to load the case
 		return false, err
 	}
 
@@ -140,7 +145,10 @@ func (c *Checker) hidesFromAuditor(ctx context.Context, key store.Key) (bool, er
 	case err != nil:
 		return false, err
 	}
-	return stored.Case.IsExcluded(officer), nil
+	if stored.Case.IsExcluded(officer) {
+		return true, nil
+	}
+	return c.isHeldBack(ctx, stored.Machine, stored.Case)
 }
 
 // seesAll reports whether the caller can see all of a district's cases, including confidential cases. That is true for

@@ -36,6 +36,10 @@ func (c *Checker) MayRead(ctx context.Context, m *procedure.Machine, f *casefile
 func (c *Checker) Access(
 	ctx context.Context, machine *procedure.Machine, file *casefile.Case,
 ) (decider.Access, error) {
+	if isHeld, err := c.isHeldBack(ctx, machine, file); err != nil || isHeld {
+		return decider.NoAccess, err
+	}
+
 	// Check the receiving desk first, because its officers have no other permissions in the case's district.
 	tookIn, err := c.TookIn(ctx, machine, file)
 	if err != nil {

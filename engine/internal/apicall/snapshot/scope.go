@@ -15,6 +15,8 @@ type Scope struct {
 	Who Caller
 	// IsOperator means that the caller is the server's operator, who has every permission.
 	IsOperator bool
+	// IsRemote means that the call comes from the pages or the HTTP API.
+	IsRemote bool
 	// Applicant, if set, is the applicant on whose behalf the operator makes the call.
 	Applicant Applicant
 	// Lang is the language of the response.

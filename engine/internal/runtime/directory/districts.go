@@ -84,6 +84,22 @@ func (ds *Districts) readLogs(ctx context.Context, names []string) ([]store.Dist
 	return found, err
 }
 
+// Unapproved returns the metadata of the districts that await approval, for example after a restore. If some districts
+// are unreachable, it returns the others together with a [*MissingError].
+func (ds *Districts) Unapproved(ctx context.Context) (unapproved []*configlog.Metadata, err error) {
+	districts, unreachable := ds.Logs(ctx)
+	for _, district := range districts {
+		meta, err := ds.Metadata(ctx, district)
+		if err != nil {
+			return unapproved, err
+		}
+		if !meta.UnapprovedSince.IsZero() {
+			unapproved = append(unapproved, meta)
+		}
+	}
+	return unapproved, unreachable
+}
+
 // Zone returns a district's time zone.
 //
 // Pass "" to get a zone for messages that concern no particular district. Zone then uses the first readable district in

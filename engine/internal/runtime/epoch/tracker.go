@@ -99,6 +99,9 @@ func (k *Tracker) Guard(ctx context.Context, guard Guard) error {
 	k.guard = &guard
 	server, isServer := k.store.(store.Server)
 	if !isServer {
+		if err := separateCopy(ctx, k.store); err != nil {
+			return err
+		}
 		return k.finishRestore(ctx)
 	}
 

@@ -43,7 +43,8 @@ func (cs *Cases) KeepAttachments(ctx context.Context, e *journal.Entry) {
 }
 
 // RemoveAttachments deletes uploaded files when personal data is erased from a case. The given entry records the
-// erasure, and lists the files. A file is kept if another case still uses it; see [Cases.ErasedFiles].
+// erasure, and lists the files. A file is kept if another case still uses it; see [Cases.ErasedFiles]. A copied
+// database also keeps the files of its original.
 //
 // If the given file storage is nil, RemoveAttachments does nothing. For the database's own storage, use
 // [Cases.ReleaseAttachments] instead.
@@ -59,7 +60,7 @@ func (cs *Cases) RemoveAttachments(
 	}
 
 	for _, file := range files {
-		if err := from.Remove(ctx, AttachmentName(file)); err != nil {
+		if _, err := cs.removeOwn(ctx, from, AttachmentName(file)); err != nil {
 			return err
 		}
 	}
@@ -177,7 +178,7 @@ func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
 		return err
 	}
 	// The original of a restored database may have submitted such an upload, in a case that the copy lacks.
-	isCopy, err := cs.awaitsApproval(ctx)
+	unapproved, err := cs.districts.Unapproved(ctx)
 	if err != nil {
 		return err
 	}
@@ -196,8 +197,8 @@ func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
 
 		if isHandedIn { // KeepAttachments failed or was interrupted
 			err = cs.attachments.Attach(ctx, name)
-		} else if !isCopy {
-			err = cs.attachments.Remove(ctx, name)
+		} else if len(unapproved) == 0 {
+			_, err = cs.removeOwn(ctx, cs.attachments, name)
 		}
 		if err != nil {
 			return err

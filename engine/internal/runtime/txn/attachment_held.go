@@ -28,17 +28,25 @@ func (cs *Cases) ReleaseAttachments(
 	if err != nil {
 		return err
 	}
-	if !mayShare {
-		return cs.RemoveAttachments(ctx, from, key, e)
-	}
-
 	files, err := cs.ErasedFiles(ctx, key, e)
-	if err != nil || len(files) == 0 {
+	if err != nil {
 		return err
 	}
+
 	var held []store.Item
 	for _, file := range files {
-		held = append(held, kv.HeldFile.JSON(AttachmentName(file), true))
+		name, isRemoved := AttachmentName(file), false
+		if !mayShare {
+			if isRemoved, err = cs.removeOwn(ctx, from, name); err != nil {
+				return err
+			}
+		}
+		if !isRemoved {
+			held = append(held, kv.HeldFile.JSON(name, true))
+		}
+	}
+	if len(held) == 0 {
+		return nil
 	}
 	return kv.Write(ctx, cs.store, key.District, held...)
 }
@@ -88,26 +96,8 @@ func (cs *Cases) removeHeld(ctx context.Context, held store.Item) error {
 	if err != nil || mayShare {
 		return err
 	}
-	if err := cs.attachments.Remove(ctx, held.Name); err != nil {
+	if isRemoved, err := cs.removeOwn(ctx, cs.attachments, held.Name); err != nil || !isRemoved {
 		return err
 	}
 	return kv.HeldFile.Delete(ctx, cs.store, held.District, held.Name)
-}
-
-// awaitsApproval reports whether any district of the database awaits approval.
-func (cs *Cases) awaitsApproval(ctx context.Context) (bool, error) {
-	districts, err := cs.districts.Logs(ctx)
-	if err != nil {
-		return false, err
-	}
-	for _, district := range districts {
-		meta, err := cs.districts.Metadata(ctx, district)
-		if err != nil {
-			return false, err
-		}
-		if !meta.UnapprovedSince.IsZero() {
-			return true, nil
-		}
-	}
-	return false, nil
 }

@@ -16,13 +16,13 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
-	"fmt"
 	"io"
 	"sync/atomic"
 	"time"
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/runtime/txn"
 	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -133,7 +133,16 @@ func (m *Marked) Put(ctx context.Context, write func(io.Writer) (string, error))
 	if err := m.CheckForChange(ctx); err != nil {
 		return err
 	}
-	return m.Attachments.Put(ctx, write)
+
+	var name string
+	err := m.Attachments.Put(ctx, func(w io.Writer) (_ string, err error) {
+		name, err = write(w)
+		return name, err
+	})
+	if err != nil {
+		return err
+	}
+	return errmap.Wrap(txn.NoteUpload(ctx, m.Store, name))
 }
 
 // Remove deletes a file, after checking that the folder or bucket belongs to this database. If it does not, Remove
@@ -279,6 +288,12 @@ func (m *Marked) has(ctx context.Context, name string) (bool, error) {
 	return true, nil
 }
 
+// markerPreamble begins every marker file, in all releases.
+//
+//i18n:keep stored
+const markerPreamble = "Nhờ tệp này, motcua nhận ra nơi giữ giấy tờ của một cơ sở dữ liệu.\n" +
+	"By this file, motcua recognises the attachments of a database.\n"
+
 // putMark writes a new marker file, by which the database will recognise its attachment storage, and returns the file's
 // random name. It flags the file as attached, so that the cleanup of unused uploads does not remove it.
 func (m *Marked) putMark(ctx context.Context) (string, error) {
@@ -286,11 +301,18 @@ func (m *Marked) putMark(ctx context.Context) (string, error) {
 	rand.Read(id) // never fails
 	name := hex.EncodeToString(id)
 
+	text := markerPreamble
+	file, err := txn.FileIdentity(ctx, m.Store)
+	if err != nil {
+		return "", errmap.Wrap(err)
+	}
+	if file.ID != "" { // see ancestry.wrote
+		text += file.ID + "\n"
+	}
+
 	// Bypass Marked.Put, which requires the old markers. They may have been lost together with the attachments.
-	err := m.Attachments.Put(ctx, func(w io.Writer) (string, error) {
-		//i18n:keep stored
-		_, err := fmt.Fprintf(w, "%s\n%s\n", "Nhờ tệp này, motcua nhận ra nơi giữ giấy tờ của một cơ sở dữ liệu.",
-			"By this file, motcua recognises the attachments of a database.")
+	err = m.Attachments.Put(ctx, func(w io.Writer) (string, error) {
+		_, err := io.WriteString(w, text)
 		return name, err
 	})
 	if err != nil {

@@ -92,6 +92,11 @@ func Backup(
 			return c.result, nil, err
 		}
 	}
+	if districts == nil && !opts.ForAudit && !opts.Leave {
+		if err := attachment.RecordAncestry(ctx, from.Store, to); err != nil {
+			return c.result, nil, err
+		}
+	}
 	if districts != nil && !opts.ForAudit {
 		if err := kv.Restore.Put(ctx, to, kv.WholeStore, lineageItem, districts); err != nil {
 			return c.result, nil, err

@@ -182,6 +182,11 @@ func (c *copier) beginEpochs(ctx context.Context, owner *node.Node) (begun []*co
 	}
 	next.Since = c.result.At
 	next.Occasion = record.RandomID()
+	if !isMove {
+		if err := attachment.RecordAncestry(ctx, c.from.Store, c.to.Store); err != nil {
+			return nil, err
+		}
+	}
 
 	// Use a temporary node, so that the epochs are written inside the transaction but dated by the owner's clock.
 	receiver := node.New(node.Config{

@@ -12,7 +12,7 @@ import (
 
 // WholeStore is used in place of a district's name for items that concern the whole store. No district can have this
 // name.
-const WholeStore = "*"
+const WholeStore = store.WholeStore
 
 // Table identifies one kind of key-value item, and holds the rules for backing up and erasing such items. All tables
 // are declared in this package. Table values are comparable.
