@@ -44,7 +44,12 @@ func (r *passReader) endings() (passes []Pass) {
 
 		passes = append(passes, r.earlierEnding(earlier, chain[i+1:]))
 	}
-	if isPass(r.Case.Outcome) && !r.Case.Voided && r.FinalEntry().Seq > openingSeq {
+	if !isPass(r.Case.Outcome) || r.Case.Voided {
+		return passes
+	}
+
+	// After a referral, the unit that had the case could not have decided it, and may not have been able to open it.
+	if ending := r.FinalEntry(); ending.Seq > openingSeq && ending.Event != journal.EventRefer {
 		passes = append(passes, r.ownEnding(chain))
 	}
 	return passes

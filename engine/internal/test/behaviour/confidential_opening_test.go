@@ -400,3 +400,19 @@ func TestMistakenReferralIsReopenedAtItsStep(t *testing.T) {
 	testcity.Must(t, c.send(id, "anh", "accept", "acceptance", engine.OnPaper))
 	c.CheckAudit()
 }
+
+// The chair's step has five working days, of which four pass before reception acts.
+func TestReferralIsNoBuckPassing(t *testing.T) {
+	c := newDenunciations(t)
+	id := c.open(denunciationOf("The chair"))
+	testcity.Must(t, c.send(id, "hoa", "propose"))
+	testcity.Must(t, c.send(id, "hoa", engine.Exclude, "officer", "anh", "reason", "It is about him"))
+	testcity.Must(t, c.Advance(t.Context(), testcity.Monday.AddDate(0, 0, 4)))
+	testcity.Must(t, c.send(id, "hoa", engine.Refer, "reason", "The province decides"))
+
+	for _, found := range c.CaseOf("ward", id).Findings {
+		if found.Family == view.FamilyBuckPassing {
+			t.Errorf("the case has the finding %q", found.Message)
+		}
+	}
+}
