@@ -22,9 +22,9 @@ type Blockage struct {
 	Officers []string
 	// Closed lists the current step's transitions that are not possible, because they lead only to blocked steps.
 	Closed []*procedure.Transition
-	// WayOut is the transition that passes the case to another authority: the current step's own if somebody can make
-	// it, and otherwise [Referral]. It is nil if there is neither, or if the case can reach its result without the
-	// blocked steps.
+	// WayOut is the transition that passes the case to another authority: the current step's own if an officer can
+	// surely make it, and otherwise [Referral]. It is nil if there is neither, or if the case can reach its result
+	// without the blocked steps.
 	WayOut *procedure.Transition
 }
 
@@ -102,12 +102,8 @@ func (d *env) wayOut(state *procedure.State, blocked []*procedure.State, exclude
 		return nil
 	}
 
-	passesOn := func(b procedure.Branch) bool {
-		to := d.m.State(b.To)
-		return to != nil && to.Outcome == procedure.Transferred
-	}
 	for _, trans := range state.Transitions {
-		if isManual(trans) && slices.ContainsFunc(trans.Branches, passesOn) && d.hasMaker(state, trans, excluded) {
+		if d.surelyPassesOn(state, trans, excluded) {
 			return trans
 		}
 	}
@@ -115,6 +111,19 @@ func (d *env) wayOut(state *procedure.State, blocked []*procedure.State, exclude
 		return nil
 	}
 	return Referral(d.m)
+}
+
+// surelyPassesOn reports whether an officer who is not excluded can now pass the case to another authority by trans,
+// whatever the case's values are.
+func (d *env) surelyPassesOn(state *procedure.State, trans *procedure.Transition, excluded []string) bool {
+	branch := &trans.Branches[0]
+	to := d.m.State(branch.To)
+	passesOn := to != nil && to.Outcome == procedure.Transferred
+	isUnconditional := trans.When == nil && branch.When == nil
+	isPossible := isManual(trans) && !isUsedUp(d.c, trans) && !d.c.Suspended()
+	hasOfficer := func(party string) bool { return len(d.officersFor(state, party, excluded)) > 0 }
+	return passesOn && isUnconditional && isPossible &&
+		slices.ContainsFunc(trans.By, hasOfficer) && d.hasMaker(state, trans, excluded)
 }
 
 // isStaffed reports whether the case could get through state without the excluded officers. Somebody must be able to

@@ -416,3 +416,10 @@ func TestReferralIsNoBuckPassing(t *testing.T) {
 		}
 	}
 }
+
+func TestReferralIsPossibleIfAConditionBarsTheProceduresOwnWayOut(t *testing.T) {
+	c := newDenunciations(t, "needs: [reason], issues: notice, to: transferred",
+		"when: data.several_places, needs: [reason], issues: notice, to: transferred")
+	id := c.open(denunciationOf("The chair", "anh"))
+	testcity.Must(t, c.send(id, "hoa", engine.Refer, "reason", "The province decides"))
+}
