@@ -120,7 +120,7 @@ func (f *Field) isMissing() bool { return f.Need == Required && !f.Filled }
 //
 // An option has a Refusal if the actor may not choose it, or if its input is invalid. Once all required fields are
 // filled in, Forms also makes a dry run of the command, and reports any refusal in the same way. A refusal is never
-// returned as the error. If only some forms cannot be built, Forms returns the other options and [FormErrors].
+// returned as the error. If a form cannot be built, Forms returns the other options and [FormErrors].
 //
 // cmd may hold input for several forms at once. Each form ignores the values and documents meant for the others, but
 // the command that is finally submitted must leave them out. A transition's form uses cmd.Officer only if cmd.Event
@@ -154,13 +154,10 @@ func Forms(
 		options = append(options, all[i])
 	}
 
-	switch {
-	case failed == nil:
-		return options, nil
-	case len(options) == 0:
-		return nil, failed[0].Err
+	if failed != nil {
+		return options, failed
 	}
-	return options, failed
+	return options, nil
 }
 
 // FormError says why [Forms] could not build the form of the option with the given Title.
@@ -173,6 +170,8 @@ type FormError struct {
 type FormErrors []FormError
 
 func (all FormErrors) Error() string { return all[0].Err.Error() }
+
+func (all FormErrors) Unwrap() error { return all[0].Err }
 
 // formBuilder holds the arguments of one call to [Forms], and a Decision that is reused for each form.
 type formBuilder struct {

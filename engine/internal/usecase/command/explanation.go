@@ -99,6 +99,9 @@ func (s *submission) withAnswerOption(subject *presenter.Case, options []decider
 		if err != nil {
 			return nil, err
 		}
+		if len(answer) == 0 { // see submission.isForDisplay
+			return options, nil
+		}
 		options = append(options, answer...)
 	}
 	// The decider leaves By empty, because it does not list this action itself.

@@ -217,6 +217,7 @@ func NextTransitions(
 		return nil, err
 	}
 	sub.disabled = slices.Concat(sub.disabled, omitted)
+	sub.isForDisplay = true
 	return exec.options(ctx, sub, subject)
 }
 
@@ -412,12 +413,12 @@ func (s *submission) forms(subject *presenter.Case) ([]decider.Option, error) {
 	// As for a real command, include a configuration change that was recorded at this exact instant.
 	now := directory.AfterLastRecord(state, s.now)
 	options, err := decider.Forms(subject.Machine, state, state.Timeline, subject.File, cmd, now)
-	failed, isPartial := errors.AsType[decider.FormErrors](err)
-	if err != nil && !isPartial {
+	if failed, isPartial := errors.AsType[decider.FormErrors](err); isPartial && s.isForDisplay {
+		for _, form := range failed {
+			subject.LeaveOutAction(form.Title, form.Err)
+		}
+	} else if err != nil {
 		return nil, err
-	}
-	for _, form := range failed {
-		subject.LeaveOutAction(form.Title, form.Err)
 	}
 
 	// If the actor may not make the ruling, have the refusal say which unit head can.

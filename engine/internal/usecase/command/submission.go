@@ -56,6 +56,8 @@ type submission struct {
 	// isFromOutside is true if the applicant sent the command personally. It is false if the operator only named the
 	// applicant as the actor.
 	isFromOutside bool
+	// isForDisplay is true if the forms are shown beside a case, which must open even if one of them cannot be built.
+	isForDisplay bool
 	// needsProvinceSync is true if the district must first be updated from its standard, the shared configuration of
 	// its province. It is set when opening a case, but not in a preview.
 	needsProvinceSync bool

@@ -123,7 +123,7 @@ func (c reader) addParentAndChildren(ctx context.Context, doc *view.CaseDetail, 
 
 	for i := range described.File.Children {
 		child := described.Child(i)
-		child.Breakdown = described.ChildBreakdown(child.ID)
+		described.Derive(presenter.PartBreakdown, func() { child.Breakdown = described.ChildBreakdown(child.ID) })
 		if err := c.completeChild(ctx, &child, described); err != nil {
 			return err
 		}
