@@ -207,7 +207,7 @@ func (h *savedForms) take(token string, who view.Identity) *savedForm {
 func (s *server) resumeForm(req *ui.Request) error {
 	form := s.savedForms.take(req.R.PathValue("token"), req.User)
 	if form == nil {
-		return ui.BadRequest(nil, "your session had ended, and the form that you sent is no longer stored; unless you have already resent the form, go back to it or fill it in again")
+		return ui.BadRequest(nil, "your session had ended, and the form that you sent is no longer stored; unless you have already resent the form, fill it in again")
 	}
 
 	req.R = req.R.Clone(req.Ctx())

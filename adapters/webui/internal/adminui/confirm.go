@@ -51,5 +51,5 @@ func Once(handler func(*Administration) error) func(*Administration) error {
 }
 
 func (a *Administration) repeatedInvitationNotice() *ui.Banner {
-	return &ui.Banner{Text: a.Tr("No new invitation is issued, because this form was already sent, or the district has changed since. Printed invitations still work. If you need a new one, start again.")}
+	return &ui.Banner{Text: a.Tr("No new invitation is issued and nobody is signed out, because this form was already sent, or the district has changed since. Printed invitations still work. If you did not get one, start again.")}
 }
