@@ -107,7 +107,7 @@ func (d *env) wayOut(state *procedure.State, blocked []*procedure.State, exclude
 			return trans
 		}
 	}
-	if !d.rules().RefersBlockedCases() {
+	if !d.rules().RefersBlockedCases() || d.c.Parent.Case != "" { // no desk has received a child case
 		return nil
 	}
 	return Referral(d.m)

@@ -45,8 +45,10 @@ func (d *env) checkRefer(now time.Time) error {
 	return nil
 }
 
+// authoriseRefer admits only the desk that received the case, which could have passed it on at the first step. An
+// assignee could otherwise exclude every other reader, and then end the case unseen.
 func (d *env) authoriseRefer(now time.Time) (string, error) {
-	return d.requirePrincipal(now, d.mayExclude, textMayNotRefer)
+	return d.requirePrincipal(now, d.received, textMayNotRefer)
 }
 
 // refer ends the case, and records that in e. Unlike a declared transition, it waits for no required opinion, because
@@ -69,5 +71,5 @@ func (d *decider) refer(e *journal.Entry) error {
 
 var (
 	textNothingToRefer = i18n.T("this action is only for a confidential case that cannot reach its result because officers are excluded, and whose current step has no action that passes it on")
-	textMayNotRefer    = i18n.T("only the receiving unit or the assignee may pass this case to the competent office")
+	textMayNotRefer    = i18n.T("only the receiving unit may pass this case to the competent office")
 )

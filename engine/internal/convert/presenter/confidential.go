@@ -103,6 +103,9 @@ func (c *Case) blocked(blockage *decider.Blockage) *view.Blocked {
 	if wayOut := blockage.WayOut; wayOut != nil {
 		doc.Event = wayOut.Event
 		sentences = append(sentences, c.tr("The case can leave this office by “%s”.", wayOut.Title.In(c.Lang)))
+		if wayOut.Event == journal.EventRefer {
+			sentences = append(sentences, c.tr("Only the unit that received the case can do that."))
+		}
 	}
 	sentences = append(sentences,
 		c.tr("To go on here, an administrator gives the role to another officer, and a reader grants that officer access."),

@@ -356,7 +356,7 @@ func TestDenunciationOfTheChairCanBePassedOnFromEveryStep(t *testing.T) {
 			if got := testcity.Deref(c.CaseOf("ward", id).Blocked).Event; got != engine.Refer {
 				t.Errorf("the way out is %q", got)
 			}
-			for _, outsider := range []string{"anh", "khue"} {
+			for _, outsider := range []string{"anh", "khue", "nhi"} {
 				if refer(outsider) == nil {
 					t.Fatalf("%s passed the case on", outsider)
 				}
