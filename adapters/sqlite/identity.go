@@ -1,6 +1,7 @@
 package sqlite
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"database/sql"
@@ -15,9 +16,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// A database records its file's name and inode. A file that still has either is the original: it was renamed, or it
-// was put in the original's place. A file that has neither is a copy if the original is in the same folder. Otherwise
-// it was moved. A database of an earlier release has no record, so it counts as an original.
+// A database records its file's name and inode. A file that still has that name is the original, or was put in its
+// place. A file with another name is a copy if the same database is in the same folder, under the recorded name or
+// inode. Otherwise it was renamed or moved. A database of an earlier release has no record, so it counts as an original.
 
 var _ store.File = (*Store)(nil)
 
@@ -27,7 +28,12 @@ func (s *Store) IsCopy() bool { return s.isCopy.Load() }
 // Separate implements [store.File].
 func (s *Store) Separate(ctx context.Context) error {
 	err := s.write(ctx, func(t *tx) error {
-		return writeIdentity(t.ctx, s.conn, s.locate(store.FileIdentity{ID: rand.Text(), WasCopied: true}))
+		original, err := readIdentity(t.ctx, s.conn)
+		if err != nil {
+			return err
+		}
+		own := store.FileIdentity{ID: rand.Text(), CopyOf: cmp.Or(original.CopyOf, original.Name)}
+		return writeIdentity(t.ctx, s.conn, s.locate(own))
 	})
 	if err != nil {
 		return err
@@ -62,9 +68,13 @@ func (s *Store) identify(ctx context.Context) error {
 	return writeIdentity(ctx, s.conn, current)
 }
 
-// locate returns identity with the name and inode that the file had when it was opened.
+// locate returns identity with the name and inode that the file had when it was opened. A copy that now has the name of
+// its original has replaced it.
 func (s *Store) locate(identity store.FileIdentity) store.FileIdentity {
 	identity.Name, identity.Inode = s.place.name, s.place.inode
+	if identity.CopyOf == identity.Name {
+		identity.CopyOf = ""
+	}
 	return identity
 }
 
@@ -73,7 +83,7 @@ func (s *Store) IsBeside(ctx context.Context, identity store.FileIdentity) (bool
 	fits := func(name string, inode uint64) bool {
 		return name == identity.Name || inode != 0 && inode == identity.Inode
 	}
-	if fits(s.place.name, s.place.inode) {
+	if s.place.name == identity.Name {
 		return false, nil
 	}
 
@@ -88,7 +98,7 @@ func (s *Store) IsBeside(ctx context.Context, identity store.FileIdentity) (bool
 		if err != nil || !info.Mode().IsRegular() || !fits(entry.Name(), inodeOf(info)) {
 			continue
 		}
-		// After a rename, the old name may be a link to this very file.
+		// After a rename, this very file has the inode, and the old name may be a link to it.
 		if own, err := os.Stat(s.path); err == nil && os.SameFile(info, own) {
 			continue
 		}

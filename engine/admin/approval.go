@@ -50,7 +50,7 @@ func (a Approval) Effects() i18n.Text {
 	files := i18n.T("The files of lost cases are set aside, unless another database shares the attachments.")
 	switch {
 	case slices.ContainsFunc(a.Epochs, view.Epoch.IsCopy):
-		files = i18n.T("A copy never deletes the files of its original, even when they are erased. If it is to replace the original, back it up and restore that backup instead.")
+		files = i18n.T("A copy never deletes the files of its original, even when they are erased, until you give it the original's file name.")
 	case !slices.ContainsFunc(a.Epochs, view.Epoch.IsLoss):
 		return i18n.Join([]i18n.Text{effects, messages}, " ")
 	}

@@ -152,6 +152,21 @@ func TestCopiedFileAwaitsApprovalAndNeverDeletesTheFilesOfItsOriginal(t *testing
 	early.wantScan("erased in the original", s.files, false)
 }
 
+func TestCopyThatReplacesItsOriginalDeletesErasedFiles(t *testing.T) {
+	s := newSite(t)
+	live := s.create("live.db")
+	filed := s.file(live, "filed")
+	s.cp(live, "live.db", "copy.db")
+	copied := s.open("copy.db", false)
+	copied.Approve()
+	Must(t, copied.Store.Close())
+	Must(t, os.Rename(s.path("copy.db"), s.path("live.db")))
+
+	filed.City = s.open("live.db", false)
+	Must(t, filed.erase())
+	filed.wantScan("after the erasure", s.files, false)
+}
+
 func TestCopiedFileIsACopyAfterItsOriginalWasRestored(t *testing.T) {
 	s := newSite(t)
 	live := s.create("live.db")

@@ -8,7 +8,7 @@ type File interface {
 	// IsCopy reports whether the file was found, when it was opened for writing, to be a copy of another file in its
 	// folder, and Separate has not been called since.
 	IsCopy() bool
-	// Separate gives a copy a [FileIdentity] of its own, with WasCopied set.
+	// Separate gives a copy a [FileIdentity] of its own, with CopyOf set.
 	Separate(ctx context.Context) error
 	// IsBeside reports whether another file in the same folder is the database that identity describes, or was restored
 	// in its place. The result is false if this file has taken that place.
@@ -26,8 +26,8 @@ const WholeStore = "*"
 
 // FileIdentity says which database a [File] holds, and where the file was when it was last opened for writing.
 type FileIdentity struct {
-	ID        string `json:"id"`                   // random; it survives a rename, a move and a rescue
-	Name      string `json:"name,omitempty"`       // the file's name, without its folder
-	Inode     uint64 `json:"inode,omitempty"`      // 0 if the system has no inodes
-	WasCopied bool   `json:"was_copied,omitempty"` // the database began as a copy of another file
+	ID     string `json:"id"`                // random; it survives a rename, a move and a rescue
+	Name   string `json:"name,omitempty"`    // the file's name, without its folder
+	Inode  uint64 `json:"inode,omitempty"`   // 0 if the system has no inodes
+	CopyOf string `json:"copy_of,omitempty"` // the original's name, if this is a copy that has not replaced it
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // A database file that was copied beside its original shares the original's attachment storage. Even after it is
-// approved, it deletes only the files that it has stored itself.
+// approved, it deletes only the files that it has stored itself, until it takes the original's name.
 
 // FileIdentity returns the identity of a database that is a [store.File], and otherwise the zero value.
 func FileIdentity(ctx context.Context, s store.Store) (store.FileIdentity, error) {
@@ -22,7 +22,7 @@ func FileIdentity(ctx context.Context, s store.Store) (store.FileIdentity, error
 // NoteUpload records that the database has stored the named file, if the database began as a copy.
 func NoteUpload(ctx context.Context, s store.Store, name string) error {
 	identity, err := FileIdentity(ctx, s)
-	if err != nil || !identity.WasCopied {
+	if err != nil || identity.CopyOf == "" {
 		return err
 	}
 	return kv.File.Put(ctx, s, kv.WholeStore, uploadItem(identity, name), true)
@@ -35,7 +35,7 @@ func uploadItem(identity store.FileIdentity, name string) string { return identi
 // belongsToOriginal reports whether the database began as a copy, and has not stored the named file itself.
 func (cs *Cases) belongsToOriginal(ctx context.Context, name string) (bool, error) {
 	identity, err := FileIdentity(ctx, cs.store)
-	if err != nil || !identity.WasCopied {
+	if err != nil || identity.CopyOf == "" {
 		return false, err
 	}
 	isOwn, err := kv.File.Has(ctx, cs.store, kv.WholeStore, uploadItem(identity, name))
