@@ -130,6 +130,8 @@ func (s *submission) explainNothingErased(refused *errs.RefusedError, erasable n
 		}
 		refusal.Reason = i18n.T("entry %d has no note or reason that can be erased; entries that have one: %s",
 			seq, strings.Join(numbers, ", "))
+	case s.namesPermanentField:
+		refusal.Reason = s.nothingToErase().Reason
 	case isEntry:
 		refusal.Reason = i18n.T("entry %d has no note or reason that can be erased", seq)
 	case len(erasable) > 0:
@@ -146,6 +148,9 @@ func (s *submission) nothingToErase() *casefile.Refusal {
 		return &casefile.Refusal{Code: casefile.CodeNotYours, Event: journal.EventErase, Reason: s.whyProtected}
 	}
 	reason := i18n.T("there is no personal data with that name")
+	if s.namesPermanentField {
+		reason = i18n.T("the procedure does not mark that field as personal, so its value is part of the journal and cannot be erased")
+	}
 	return &casefile.Refusal{Code: casefile.CodeNeeds, Event: journal.EventErase, Reason: reason}
 }
 
@@ -180,9 +185,12 @@ func (x executor) selectErased(
 	nameField := described.ApplicantField()
 	erasable := erasableValues(described.Machine, private, nameField)
 
-	// Accept a title in place of a name. If nothing matches, the decider refuses the command.
+	// Accept a title in place of a name. If nothing matches, the decider refuses the command. Never take the exact name
+	// of one field for a similar field, because an erasure cannot be undone.
 	field := sub.input.Text(casefile.FieldName)
-	if name, err := erasable.Find("", field); err == nil {
+	declared := described.Machine.Field(field)
+	sub.namesPermanentField = declared != nil && !declared.Personal
+	if name, err := erasable.Find("", field); err == nil && declared == nil {
 		field = name
 	}
 	_, isExtraDocument := journal.ExtraDocumentTitle(field)
