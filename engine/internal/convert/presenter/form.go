@@ -52,6 +52,9 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 		if field.Name == casefile.RequestDue && option.Event == journal.EventRequestAsk {
 			field.Help = c.tr("The office that you ask gets at least five working days to answer.")
 		}
+		if field.Name == procedure.NeedReason && option.Event == journal.EventRefer {
+			field.Help = c.tr("Name the office that gets the case. The notice prints this, word for word.")
+		}
 		if fields[i].IsDocument() {
 			field.IsReturned = c.isReturned(option.Transition, &fields[i])
 			field.Help = strings.TrimSpace(field.Help + " " + c.earlierFilesHelp(option, &field))
