@@ -40,9 +40,6 @@
   const entry = history.state?.entry ?? String(Math.random());
   if (!("resend" in marks)) history.replaceState({ person, entry }, "", location.href);
 
-  // No script can put a chosen file back, so let the browser do that. Only the entry's owner gets this far.
-  for (const field of person ? document.querySelectorAll("input[type=file]") : []) field.autocomplete = "on";
-
   // A field with its own autocomplete attribute, such as a password or a receipt's code, is never kept.
   const fields = () => [...document.querySelectorAll("input:not([type=hidden], [type=file]), textarea, select")]
     .filter((field) => field.form && field.name && !field.hasAttribute("autocomplete"));

@@ -6,8 +6,6 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -240,24 +238,6 @@ func TestBackRestoresInputOnlyWhileItsAuthorIsSignedIn(t *testing.T) {
 	s.Submit("My work")
 	s.Open(s.site + "/as?officer=kien")
 	s.expectNoTrace("after a sign-in without a sign-out", onPage+".concat("+stored+")", "Vo Van Ba", "hoa@")
-}
-
-func TestBackRestoresAChosenFileOnlyForTheOfficerWhoChoseIt(t *testing.T) {
-	scan := filepath.Join(t.TempDir(), "letter-of-ba.pdf")
-	if err := os.WriteFile(scan, []byte("%PDF-1.7"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	s := newSharedBrowser(t)
-	s.Open(s.site + "/as?officer=hoa")
-	s.beginDenunciation()
-	s.Upload("Attach", scan)
-	s.Submit("My work")
-	s.Step(-1)
-	s.Await(`document.querySelector("input[type=file]").files.length === 1`)
-
-	s.Submit("My work")
-	s.Open(s.site + "/as?officer=kien")
-	s.expectNoTrace("for the next officer", onPage, "letter-of-ba")
 }
 
 func TestSignOutClosesOfficersOtherTabs(t *testing.T) {
