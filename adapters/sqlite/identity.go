@@ -32,6 +32,10 @@ func (s *Store) Separate(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		// By this item, the original finds that it has been replaced, if the copy takes its name.
+		if err := writeFileItem(t.ctx, s.conn, original.ID, []byte("true")); err != nil {
+			return err
+		}
 		own := store.FileIdentity{ID: rand.Text(), CopyOf: cmp.Or(original.CopyOf, original.Name)}
 		return writeIdentity(t.ctx, s.conn, s.locate(own))
 	})
@@ -112,8 +116,8 @@ func (s *Store) IsBeside(ctx context.Context, identity store.FileIdentity) (bool
 	return false, nil
 }
 
-// holdsDatabase reports whether the file at path is the database that wanted describes, or has its name and was
-// restored from its backup. The result is false for a damaged or foreign file.
+// holdsDatabase reports whether the file at path is the database that wanted describes, or has its name and began as
+// its copy or backup. The result is false for a damaged or foreign file.
 func holdsDatabase(ctx context.Context, path string, wanted store.FileIdentity) (holds bool, err error) {
 	err = withStore(ctx, Config{Path: path, Mode: ReadOnly}, func(other *Store) error {
 		found, err := readIdentity(ctx, other.readers)
@@ -157,8 +161,12 @@ func writeIdentity(ctx context.Context, db sqlx.ExecerContext, identity store.Fi
 	if err != nil {
 		return err
 	}
-	_, err = db.ExecContext(ctx, sqlSetItem,
-		sqlstore.DistrictID(store.WholeStore), store.WholeStore, store.FileKind, "", value)
+	return writeFileItem(ctx, db, "", value)
+}
+
+func writeFileItem(ctx context.Context, db sqlx.ExecerContext, name string, value []byte) error {
+	_, err := db.ExecContext(ctx, sqlSetItem,
+		sqlstore.DistrictID(store.WholeStore), store.WholeStore, store.FileKind, name, value)
 	return err
 }
 

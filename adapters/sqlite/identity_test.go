@@ -29,6 +29,7 @@ func TestOnlyAFileBesideItsOriginalIsACopy(t *testing.T) {
 		"original deleted":       "cp a/live a/x; rm a/live; original a/x",
 		"renamed":                "mv a/live a/x; original a/x; cp a/x a/live; copy a/live; original a/x",
 		"kept aside":             "mv a/live a/x; cp a/x a/live; copy a/x; original a/live; copy a/x",
+		"replaced by its copy":   "cp a/live a/x; separate a/x; mv a/live a/y; mv a/x a/live; original a/live; copy a/y",
 		"another at its name":    "cp a/live a/x; rm a/live; new a/live; original a/x",
 		"put in its place":       "mv a/live a/x; cp a/x a/live; original a/live",
 		"rescued by the store":   "rescue a/live a/x; original a/rescued",

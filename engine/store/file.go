@@ -10,14 +10,14 @@ type File interface {
 	IsCopy() bool
 	// Separate gives a copy a [FileIdentity] of its own, with CopyOf set.
 	Separate(ctx context.Context) error
-	// IsBeside reports whether another file in the same folder is the database that identity describes, or was restored
-	// in its place. The result is false if this file has taken that place.
+	// IsBeside reports whether another file in the same folder is the database that identity describes, or descends
+	// from it and has its name. The result is false if this file has taken that place.
 	IsBeside(ctx context.Context, identity FileIdentity) (bool, error)
 }
 
 // FileKind is the kind of the item in which a [File] keeps its [FileIdentity], as JSON. The item has the district
-// [WholeStore] and the empty name. A restored database also has an item under the ID of each file that it descends
-// from.
+// [WholeStore] and the empty name. A restored or copied database also has an item under the ID of each file that it
+// descends from.
 const FileKind = "file"
 
 // WholeStore is used in place of a district's name for items that concern the whole store. No district can have this
