@@ -19,8 +19,9 @@ func caseEraseCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "erase CASE [FIELD] --reason TEXT",
 		Short: app.Tr("Erase a personal value or a misplaced note from a case"),
-		Long: app.Tr("Erase a personal value from a case. FIELD is a field, a document, \"applicant\", or \"reason\" for all\n" +
-			"reasons and notes.\n\nTo erase one note or reason, give its entry with --entry instead. motcua case show CASE " +
+		Long: app.Tr("Erase a personal value from a case. FIELD is a field, a document, \"applicant\" for the applicant's\n" +
+			"id, name and telephone number, or \"reason\" for all reasons and notes.\n\n" +
+			"To erase one note or reason, give its entry with --entry instead. motcua case show CASE " +
 			"numbers the entries.\nThe entry stays in the case's history, and so do all other texts."),
 		Example: `  motcua case erase 0001 requester --as minh --reason ` + app.Tr("\"At the applicant's request\"") + `
   motcua case erase 0001 --entry 3 --as minh --reason ` + app.Tr("\"A note on the wrong case\""),

@@ -130,8 +130,8 @@ func (s *submission) explainNothingErased(refused *errs.RefusedError, erasable n
 		}
 		refusal.Reason = i18n.T("entry %d has no note or reason that can be erased; entries that have one: %s",
 			seq, strings.Join(numbers, ", "))
-	case s.namesPermanentField:
-		refusal.Reason = s.nothingToErase().Reason
+	case !s.whyUnerasable.IsZero():
+		refusal.Reason = s.whyUnerasable
 	case isEntry:
 		refusal.Reason = i18n.T("entry %d has no note or reason that can be erased", seq)
 	case len(erasable) > 0:
@@ -148,8 +148,8 @@ func (s *submission) nothingToErase() *casefile.Refusal {
 		return &casefile.Refusal{Code: casefile.CodeNotYours, Event: journal.EventErase, Reason: s.whyProtected}
 	}
 	reason := i18n.T("there is no personal data with that name")
-	if s.namesPermanentField {
-		reason = i18n.T("the procedure does not mark that field as personal, so its value is part of the journal and cannot be erased")
+	if !s.whyUnerasable.IsZero() {
+		reason = s.whyUnerasable
 	}
 	return &casefile.Refusal{Code: casefile.CodeNeeds, Event: journal.EventErase, Reason: reason}
 }
@@ -185,14 +185,7 @@ func (x executor) selectErased(
 	nameField := described.ApplicantField()
 	erasable := erasableValues(described.Machine, private, nameField)
 
-	// Accept a title in place of a name. If nothing matches, the decider refuses the command. Never take the exact name
-	// of one field for a similar field, because an erasure cannot be undone.
-	field := sub.input.Text(casefile.FieldName)
-	declared := described.Machine.Field(field)
-	sub.namesPermanentField = declared != nil && !declared.Personal
-	if name, err := erasable.Find("", field); err == nil && declared == nil {
-		field = name
-	}
+	field := sub.nameToErase(described.Machine, erasable)
 	_, isExtraDocument := journal.ExtraDocumentTitle(field)
 
 	// Values whose names start with "@" are internal, and cannot be erased by name. One example is the reason given for
@@ -220,6 +213,32 @@ func (x executor) selectErased(
 		}
 	}
 	return erasable, nil
+}
+
+// nameToErase returns the name of the value that an erase command gives by its name or title, or else the text as it
+// was typed. An erasure cannot be undone, so the search includes what is not erasable, lest one value be taken for a
+// similar one.
+func (s *submission) nameToErase(m *procedure.Machine, erasable namematch.Candidates) string {
+	all := slices.Clone(erasable)
+	for _, field := range m.Fields {
+		all.Add(field.Name, false, field.Title)
+	}
+	for _, document := range m.Documents {
+		all.Add(document.Name, false, document.Title)
+	}
+
+	typed := s.input.Text(casefile.FieldName)
+	name, err := all.Find("", typed)
+	if unmatched, ok := errors.AsType[*errs.Error](err); ok {
+		if errors.Is(err, errs.ErrInvalid) {
+			s.whyUnerasable = i18n.Join([]i18n.Text{unmatched.Message, unmatched.Hint}, "; ")
+		}
+		return typed
+	}
+	if field := m.Field(name); field != nil && !field.Personal {
+		s.whyUnerasable = i18n.T("the procedure does not mark that field as personal, so its value is part of the journal and cannot be erased")
+	}
+	return name
 }
 
 // entryToErase returns the entry number that an erase command gives in place of the name of a value.

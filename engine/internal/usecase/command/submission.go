@@ -71,8 +71,8 @@ type submission struct {
 	erase   []journal.Document // the values to erase; non-nil only for Erase
 	// whyProtected explains why an Erase leaves some of the reasons that it asks for. It is zero if none is left.
 	whyProtected i18n.Text
-	// namesPermanentField is true if an Erase names a field that is not personal.
-	namesPermanentField bool
+	// whyUnerasable is set if an Erase gives an ambiguous name, or that of a field that is not personal.
+	whyUnerasable i18n.Text
 	// questions is set if the command explains suspected irregularities in the case. It lists those that the
 	// explanation may cover; see [submission.questionsIn].
 	questions   []journal.Question
