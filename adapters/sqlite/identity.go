@@ -85,7 +85,7 @@ func (s *Store) locate(identity store.FileIdentity) store.FileIdentity {
 // IsBeside implements [store.File]. It finds the other file by its name or its inode.
 func (s *Store) IsBeside(ctx context.Context, identity store.FileIdentity) (bool, error) {
 	fits := func(name string, inode uint64) bool {
-		return name == identity.Name || inode != 0 && inode == identity.Inode
+		return name == identity.Name || (inode != 0 && inode == identity.Inode)
 	}
 	if s.place.name == identity.Name {
 		return false, nil
@@ -125,7 +125,7 @@ func holdsDatabase(ctx context.Context, path string, wanted store.FileIdentity) 
 			return translate(err)
 		}
 		descent, err := readFileItem(ctx, other.readers, wanted.ID)
-		holds = found.ID == wanted.ID || descent != nil && filepath.Base(path) == wanted.Name
+		holds = found.ID == wanted.ID || (descent != nil && filepath.Base(path) == wanted.Name)
 		return translate(err)
 	})
 	if errors.Is(err, store.ErrUnavailable) || errors.Is(err, store.ErrNewer) {

@@ -81,7 +81,7 @@ func TestTranslationOverrideChangesNoJournalCheckpointOrAudit(t *testing.T) {
 	if !strings.Contains(summary, overrideMark) {
 		t.Fatalf("the overrides are not shown:\n%s", summary)
 	}
-	const items = "item where kind <> 'attachment-mark'" // the marker's name is random, whatever the seed
+	const items = "item where kind not in ('attachment-mark', 'file')" // these are random, whatever the seed
 	for _, table := range []string{"journal", "register", "definition", items, "summary"} {
 		want := tableRows(t, plain, table)
 		if len(want) == 0 || !slices.Equal(tableRows(t, overridden, table), want) {

@@ -3,6 +3,7 @@ package storetest
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -240,7 +241,8 @@ var itemChecks = []Check{
 			t.Helper()
 			got, err := s.Items(ctx, kind, district)
 			ok(t, err)
-			same(t, "items", got, want)
+			isOfStore := func(item store.Item) bool { return item.Kind == store.FileKind }
+			same(t, "items", slices.DeleteFunc(got, isOfStore), want)
 		}
 		left("name", "d1", a, b)
 		left("name", "", a, b, early)

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 )
@@ -46,7 +47,7 @@ func Once(handler func(*Administration) error) func(*Administration) error {
 
 		page := &changePage{adminLayout: a.newAdminLayout(a.Tr("Invitations"))}
 		page.Notice = a.repeatedInvitationNotice()
-		return a.Render(http.StatusConflict, "adminui/changed.html", page)
+		return a.Render(web.Status(web.CodeConflict), "adminui/changed.html", page)
 	}
 }
 

@@ -231,7 +231,7 @@ func (a *Administration) InviteAdministrators() error {
 		return err
 	}
 	if a.isRepeated(survey.Positions) {
-		return a.renderMembers(http.StatusConflict, a.repeatedInvitationNotice(), nil)
+		return a.renderMembers(web.Status(web.CodeConflict), a.repeatedInvitationNotice(), nil)
 	}
 
 	// The invitations are secret, so forbid caching. Do it now, because showing progress sends the headers.

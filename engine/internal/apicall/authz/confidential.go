@@ -134,7 +134,7 @@ func (c *Checker) localOfficer(ctx context.Context, district string) (string, er
 // the damage.
 func (c *Checker) hidesFromAuditor(ctx context.Context, key store.Key) (bool, error) {
 	officer, err := c.localOfficer(ctx, key.District)
-	if err != nil || officer == "" && !c.isRemote() { // no need to load the case
+	if err != nil || (officer == "" && !c.isRemote()) { // no need to load the case
 		return false, err
 	}
 

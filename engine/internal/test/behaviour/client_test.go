@@ -458,6 +458,7 @@ func (p *probed) questions() []question {
 			return nil, ErrOf(webhook.For(c).Change(ctx, "none", webhook.Change{}))
 		}},
 		{"Remove", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, ErrOf(webhook.For(c).Remove(ctx, "none")) }},
+		{"Undelivered", refused, func(ctx ctx, c client, _ string) (any, error) { return webhook.For(c).Undelivered(ctx, "none") }},
 		{"Retry", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, webhook.For(c).Retry(ctx, "none") }},
 		{"LeaseTasks", changing | refused, func(ctx ctx, c client, _ string) (any, error) {
 			return nil, ErrOf(c.LeaseTasks(ctx, "none", 1, time.Minute))
@@ -487,6 +488,7 @@ const binhOfTheWard = "Trần Văn Bình"
 func (p *probed) copies(c *engine.Client) map[string]*engine.Client {
 	all := map[string]*engine.Client{
 		"InLanguage":           c.InLanguage(i18n.VI),
+		"Remote":               c.Remote(),
 		"InDistrict, the ward": c.InDistrict("ward"),
 		"InDistrict, all":      c.InDistrict(""),
 		"InDistrict, nowhere":  c.InDistrict("nowhere"),

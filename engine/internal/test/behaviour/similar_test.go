@@ -191,7 +191,7 @@ func TestSimilarCaseSearchAndRefilingAuditFindCaseFromBeforeDistrictMerger(t *te
 
 // A resident withdraws a request about potholes, and later asks about school meals under the same id.
 func TestUnrelatedCaseOfSameApplicantDoesNotInheritAgeOrDueDateOfWithdrawnCase(t *testing.T) {
-	text := Replaced(permitWithNumber, "name: {type: string, personal: true,", "name: {type: string,")
+	text := Replaced(permitWithNumber, "name: {type: string, personal: true,", "name: {type: string, personal: false,")
 	c := CityRunning(t, text)
 	potholes := filer{id: "user-17", name: "Potholes"}.file(c, Monday)
 	c.MustDo(potholes.ID, engine.Claim, "an", march(2, 10))
