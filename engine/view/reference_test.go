@@ -209,6 +209,7 @@ var notInJSON = map[string]string{
 	"CaseDetail.Lacks":            "lacks and the documents, in the entries of history",
 
 	"ApplicantNotification.NewsToRing": "topic, sent and rejected",
+	"MissingPart.Cause":                "no page shows it either; it is in the server's log",
 }
 
 func TestEveryCaseDetailFieldIsIncludedInJSONUnlessExplicitlyExempt(t *testing.T) {

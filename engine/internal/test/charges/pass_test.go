@@ -215,8 +215,7 @@ func TestOpinionsThatUnitAwaitsTogetherAreOnePassUntilFirstAnswer(t *testing.T) 
 			advice chair to registry: got 12, sent 13, shown 13`},
 		{"an objection is an answer, and no return", "12 hai object in=works reason", first + ", back 12"},
 		{"a required opinion is no answer", "11 binh consult\n12 lam agree in=fire", first},
-		{"a recall is no answer", "12 binh request.recall request=works reason", first + `
-			cancellation binh to works: got 10, sent 12, shown 12`},
+		{"a recall is no answer", "12 binh request.recall request=works reason", first},
 		{"a later pass counts from the request", "12 binh release\n14 hai agree in=works", first + `, back 14
 			release binh to land: got 10, sent 12, shown 12`},
 		{"another unit's does not", "12 binh submit\n14 hai agree in=works\n15 chair back reason", first + `, back 14

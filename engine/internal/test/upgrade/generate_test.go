@@ -368,6 +368,7 @@ func (g generator) fill() {
 	g.stopWebhook()
 	g.wait(time.Minute)
 	check(g.as("an").SaveDraft(g.ctx, g.want.Cases["parked"], "decline", map[string][]string{"reason": {"Half a sentence"}}))
+	get(access.Operator(i18n.EN).Invite(g.ctx, "ward", "binh", "https://ward.example")) // first, because it signs binh out
 	session, _, err := access.SignIn(g.ctx, signin.Credentials{Login: "binh", Password: "seven herons cross the river"})
 	g.want.Session = get(session, err)
 
@@ -376,7 +377,6 @@ func (g generator) fill() {
 	g.do("bundle-accepted", "an", "accept", nil)
 	g.recordLeave()
 	get(surveyAudit.Request(g.ctx))
-	get(access.Operator(i18n.EN).Invite(g.ctx, "ward", "binh", "https://ward.example"))
 	g.checkpoint()
 }
 

@@ -19,7 +19,7 @@ var kindDeclarations = []struct{ sort, folder, pattern string }{
 	{"record", "engine/domain/organisation", `\w +Kind = "(.+?)"`},
 	{"record", "engine/domain/configlog", `\wKind += "(.+?)"`},
 	{"item", "engine/internal/storage/kv", `= declare\("(.+?)"`},
-	{"item", "engine/store", `(?:DeferredChild|Claim)Kind = "(.+?)"`},
+	{"item", "engine/store", `(?:DeferredChild|Claim|File)Kind = "(.+?)"`},
 }
 
 // absentKinds are the kinds that no fixture has, each with the reason.
