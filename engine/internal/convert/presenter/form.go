@@ -37,23 +37,11 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 			field.Current, _ = c.textOfFieldValue(journal.FindFieldValue(c.File.Data, field.Name))
 		}
 		field.IsDeadline = field.Format != "" && (journal.ManagesRequest(option.Event) || c.Machine.IsDeadline(field.Name))
-		// If the form asks for a reason, tell the user whether the applicant will read it. This does not apply to
-		// built-in commands, which have no Transition.
-		if field.Name == procedure.NeedReason && option.Transition != nil {
-			field.Help = cmp.Or(c.refusalReasonHelp(option.Transition), c.noticeReasonHelp(option.Transition))
-		}
 		if field.Name == procedure.NeedReason {
-			field.Help = strings.TrimSpace(field.Help + " " + c.questionHelp(option))
-		}
-		isPrompt := option.Event == journal.EventRemind || option.Event == journal.EventAsk
-		if field.Name == procedure.NeedReason && isPrompt && c.Machine.Confidential {
-			field.Help = c.tr("No e-mail is sent about a confidential case. The officer sees this in their work list.")
+			field.Help = c.helpForReason(option, field.Help)
 		}
 		if field.Name == casefile.RequestDue && option.Event == journal.EventRequestAsk {
 			field.Help = c.tr("The office that you ask gets at least five working days to answer.")
-		}
-		if field.Name == procedure.NeedReason && option.Event == journal.EventRefer {
-			field.Help = c.tr("Name the office that gets the case. The notice prints this, word for word.")
 		}
 		if fields[i].IsDocument() {
 			field.IsReturned = c.isReturned(option.Transition, &fields[i])
@@ -75,6 +63,21 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 	}
 	c.requireAddressForPost(form)
 	return form
+}
+
+// helpForReason returns the help for the reason in an option's form, which says who will read it. help is the field's
+// own.
+func (c *Case) helpForReason(option *decider.Option, help string) string {
+	isPrompt := option.Event == journal.EventRemind || option.Event == journal.EventAsk
+	switch {
+	case isPrompt && c.Machine.Confidential:
+		return c.tr("No e-mail is sent about a confidential case. The officer sees this in their work list.")
+	case option.Event == journal.EventRefer:
+		return c.tr("Name the office that gets the case. The notice prints this, word for word.")
+	case option.Transition != nil: // a built-in command has none
+		help = cmp.Or(c.refusalReasonHelp(option.Transition), c.noticeReasonHelp(option.Transition))
+	}
+	return strings.TrimSpace(help + " " + c.questionHelp(option))
 }
 
 // fieldsOfOneAction describe a single action, such as one handover of a result, so a later action must not reuse them.
