@@ -219,6 +219,11 @@ func (x executor) selectErased(
 // was typed. An erasure cannot be undone, so the search includes what is not erasable, lest one value be taken for a
 // similar one.
 func (s *submission) nameToErase(m *procedure.Machine, erasable namematch.Candidates) string {
+	typed := s.input.Text(casefile.FieldName)
+	if typed == journal.Applicant || typed == procedure.NeedReason {
+		return typed
+	}
+
 	all := slices.Clone(erasable)
 	for _, field := range m.Fields {
 		all.Add(field.Name, false, field.Title)
@@ -227,7 +232,6 @@ func (s *submission) nameToErase(m *procedure.Machine, erasable namematch.Candid
 		all.Add(document.Name, false, document.Title)
 	}
 
-	typed := s.input.Text(casefile.FieldName)
 	name, err := all.Find("", typed)
 	if unmatched, ok := errors.AsType[*errs.Error](err); ok {
 		if errors.Is(err, errs.ErrInvalid) {
