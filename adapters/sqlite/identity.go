@@ -32,7 +32,7 @@ func (s *Store) Separate(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		// By this item, the original finds that it has been replaced, if the copy takes its name.
+		// Record the descent, so that the original counts as the copy if this file later takes its name.
 		if err := writeFileItem(t.ctx, s.conn, original.ID, []byte("true")); err != nil {
 			return err
 		}

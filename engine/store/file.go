@@ -11,7 +11,7 @@ type File interface {
 	// Separate gives a copy a [FileIdentity] of its own, with CopyOf set.
 	Separate(ctx context.Context) error
 	// IsBeside reports whether another file in the same folder is the database that identity describes, or descends
-	// from it and has its name. The result is false if this file has taken that place.
+	// from that database and has identity's Name. The result is false if this file has that name.
 	IsBeside(ctx context.Context, identity FileIdentity) (bool, error)
 }
 

@@ -23,8 +23,8 @@ type Blockage struct {
 	// Closed lists the current step's transitions that are not possible, because they lead only to blocked steps.
 	Closed []*procedure.Transition
 	// WayOut is the transition that passes the case to another authority: the current step's own if an officer can
-	// surely make it, and otherwise [Referral]. It is nil if there is neither, or if the case can reach its result
-	// without the blocked steps.
+	// surely make it, and otherwise [Referral], which a child case lacks. It is nil if there is neither, or if the case
+	// can reach its result without the blocked steps.
 	WayOut *procedure.Transition
 }
 
