@@ -4,12 +4,11 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"fmt"
 	"maps"
 	"reflect"
 	"slices"
-
-	"github.com/gowebpki/jcs"
 
 	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
@@ -501,8 +500,8 @@ func canonicalJSON(o object) []byte {
 		panic(failure + err.Error())
 	}
 
-	canonical, err := jcs.Transform(encoded)
-	if err != nil {
+	canonical := jsontext.Value(encoded)
+	if err := canonical.Canonicalize(); err != nil {
 		panic(failure + err.Error())
 	}
 	return canonical

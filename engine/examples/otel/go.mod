@@ -20,7 +20,6 @@ require (
 	github.com/go-logr/stdr v1.2.2 // indirect
 	github.com/goccy/go-yaml v1.19.2 // indirect
 	github.com/google/uuid v1.6.0 // indirect
-	github.com/gowebpki/jcs v1.0.2 // indirect
 	github.com/leonelquinteros/gotext v1.8.0 // indirect
 	github.com/looplab/fsm v1.0.4 // indirect
 	go.opentelemetry.io/auto/sdk v1.2.2 // indirect

@@ -3,11 +3,10 @@ package replay
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"slices"
 	"strings"
-
-	"github.com/gowebpki/jcs"
 
 	"github.com/motcua/motcua/engine/domain/canonical"
 	"github.com/motcua/motcua/engine/domain/casefile"
@@ -141,16 +140,14 @@ func (v *verifier) parse() error {
 	}
 
 	// Encode the proof again, and compare the canonical forms (RFC 8785) of the two JSON texts.
-	got, err := jcs.Transform(v.file)
-	if err != nil { // for example a duplicate key, which Unmarshal accepts
-		return errMalformedProof
-	}
 	rewritten, _ := json.Marshal(&v.proof) // encoding strings, bytes and integers cannot fail
-	want, _ := jcs.Transform(rewritten)    // a failure would make the comparison below fail
-	if !bytes.Equal(got, want) {
+	got, want := jsontext.Value(v.file).Clone(), jsontext.Value(rewritten)
+	// Canonicalize rejects a duplicate key, which Unmarshal accepts.
+	if got.Canonicalize() != nil || want.Canonicalize() != nil || !bytes.Equal(got, want) {
 		return errMalformedProof
 	}
 
+	var err error
 	v.checkpoint, err = checkpoint.Parse(v.proof.Checkpoint)
 	if err != nil {
 		return i18n.NewError("the checkpoint: %v", err)
