@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/lib/concurrent"
 	"github.com/motcua/motcua/engine/internal/runtime/directory"
 	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/store"
@@ -60,7 +61,7 @@ type Access struct {
 	hashSlots chan struct{} // a semaphore that limits concurrent password hashing
 	settingUp sync.Mutex
 	// The one-time codes that sign-ins are redeeming at this moment. Each key is an itemKey.
-	usedNow sync.Map
+	usedNow concurrent.Map
 
 	applicantsSwept atomic.Pointer[time.Time] // when the applicants' expired sessions were last deleted
 }
@@ -82,6 +83,7 @@ func New(e *engine.Engine, config Config) (*Access, error) {
 		items:     newCachedItems(host, kv.Token.Kind()),
 		config:    config,
 		cost:      credentials{Passes: hashPasses, Memory: hashMemory},
+		usedNow:   new(sync.Map),
 		hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0))),
 	}, nil
 }

@@ -134,7 +134,7 @@ func (f *FoldState) recordHandover(h journal.Handover, seq int64) {
 	last.Handover = loop.Handover{Seq: seq, From: h.From, To: h.To}
 	if h.ReturnNumber > 0 {
 		last.Returns++
-		f.Returns.add(last.Handover)
+		AddToList(&f.Returns, last.Handover)
 	}
 }
 

@@ -9,7 +9,8 @@ const chunkSize = 32
 // copied for every decision and before every transition, so a plain slice would make a replay take time in the square
 // of the journal's length. Copies of a GrowingList share all but the last few elements instead.
 //
-// The zero value is an empty list.
+// The zero value is an empty list. Its larger operations are functions, because Go compiles the methods of a generic
+// type again in every package that uses a [Case].
 type GrowingList[T any] struct {
 	// Sealed holds the oldest elements, in chunks of chunkSize. Copies of a case share it, so neither it nor its chunks
 	// are ever modified.
@@ -47,8 +48,8 @@ func (l *GrowingList[T]) Backward(yield func(*T) bool) {
 	}
 }
 
-// Contains reports whether an element matches.
-func (l *GrowingList[T]) Contains(matches func(*T) bool) bool {
+// ListContains reports whether an element of l matches.
+func ListContains[T any](l *GrowingList[T], matches func(*T) bool) bool {
 	for element := range l.All {
 		if matches(element) {
 			return true
@@ -57,7 +58,8 @@ func (l *GrowingList[T]) Contains(matches func(*T) bool) bool {
 	return false
 }
 
-func (l *GrowingList[T]) add(element T) {
+// AddToList appends element to l.
+func AddToList[T any](l *GrowingList[T], element T) {
 	if len(l.Tail) == chunkSize {
 		l.Sealed = append(slices.Clip(l.Sealed), l.Tail)
 		l.Tail = make([]T, 0, chunkSize)
@@ -65,8 +67,8 @@ func (l *GrowingList[T]) add(element T) {
 	l.Tail = append(l.Tail, element)
 }
 
-// edit calls change for each element that matches, from index from onwards. It first copies any chunk that it changes.
-func (l *GrowingList[T]) edit(from int, matches func(*T) bool, change func(*T)) {
+// EditList calls change for each element of l that matches, from index from onwards. Copies of l do not change.
+func EditList[T any](l *GrowingList[T], from int, matches func(*T) bool, change func(*T)) {
 	copied := -1 // the last chunk that was copied
 	for i := from; i < l.Len(); i++ {
 		if !matches(l.At(i)) {

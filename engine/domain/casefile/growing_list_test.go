@@ -11,6 +11,8 @@ import (
 
 func init() { testenv.FixProperties(40) }
 
+const chunk = 32 // the number of elements that a list seals at a time
+
 // Copies of a list share memory, but must behave like separate slices.
 func TestCopiesOfAGrowingListAreIndependent(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
@@ -19,13 +21,13 @@ func TestCopiesOfAGrowingListAreIndependent(t *testing.T) {
 			i := rapid.IntRange(0, len(lists)-1).Draw(t, "list")
 			switch rapid.SampledFrom([]string{"add", "edit", "copy"}).Draw(t, "operation") {
 			case "add":
-				for n := range rapid.IntRange(1, 2*chunkSize).Draw(t, "count") {
-					lists[i].add(100*step + n)
+				for n := range rapid.IntRange(1, 2*chunk).Draw(t, "count") {
+					AddToList(lists[i], 100*step+n)
 					models[i] = append(models[i], 100*step+n)
 				}
 			case "edit":
 				from := rapid.IntRange(0, len(models[i])).Draw(t, "from")
-				lists[i].edit(from, func(n *int) bool { return *n%7 == 0 }, func(n *int) { *n++ })
+				EditList(lists[i], from, func(n *int) bool { return *n%7 == 0 }, func(n *int) { *n++ })
 				for j := from; j < len(models[i]); j++ {
 					if models[i][j]%7 == 0 {
 						models[i][j]++

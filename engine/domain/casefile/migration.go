@@ -110,7 +110,7 @@ func (c *Case) RenameStates(m journal.StateMap) {
 	for i := range c.Fold.Entered {
 		c.Fold.Entered[i].State = m.Rename(c.Fold.Entered[i].State)
 	}
-	c.Fold.Transitions.edit(0, always, func(transition *PastTransition) {
+	EditList(&c.Fold.Transitions, 0, always, func(transition *PastTransition) {
 		transition.From = m.Rename(transition.From)
 		transition.To = m.Rename(transition.To)
 	})

@@ -66,14 +66,14 @@ func (f *FoldState) addVisit(visit sla.StateVisit) {
 	if f.visitsTo(visit.Step) == nil {
 		f.Steps = append(f.Steps, StepVisits{Step: visit.Step, First: f.Visits.Len(), Turns: f.Visits.Len()})
 	}
-	f.Visits.add(visit)
+	AddToList(&f.Visits, visit)
 }
 
 // changeHolders replaces the holder of each visit in the current task of step with what next returns for that holder.
 func (f *FoldState) changeHolders(step string, next func(sla.Holder) sla.Holder) {
 	if place := f.visitsTo(step); place != nil {
 		isChanged := func(v *sla.StateVisit) bool { return v.Step == step && next(v.Holder) != v.Holder }
-		f.Visits.edit(place.Turns, isChanged, func(v *sla.StateVisit) { v.Holder = next(v.Holder) })
+		EditList(&f.Visits, place.Turns, isChanged, func(v *sla.StateVisit) { v.Holder = next(v.Holder) })
 	}
 }
 
@@ -87,7 +87,7 @@ func (f *FoldState) endTurns(step string) {
 
 // renameVisits gives each visit the name that its step has after the migration m. Two steps may become one.
 func (f *FoldState) renameVisits(m journal.StateMap) {
-	f.Visits.edit(0, always, func(v *sla.StateVisit) { v.Step = m.Rename(v.Step) })
+	EditList(&f.Visits, 0, always, func(v *sla.StateVisit) { v.Step = m.Rename(v.Step) })
 
 	old := f.Steps // sorted by First
 	f.Steps = nil

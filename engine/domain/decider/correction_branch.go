@@ -98,7 +98,7 @@ func (d *env) refuseWrongTurn(turn casefile.PastTransition) error {
 // The result is nil once it is too late to change course: the case has ended, or the office has made its decision.
 func (d *env) wrongTurns() []casefile.PastTransition {
 	isCorrected := func(transition *casefile.PastTransition) bool { return transition.Seen != transition.Right }
-	if !d.c.Fold.Transitions.Contains(isCorrected) || d.c.Ended() || d.isDecided() {
+	if !casefile.ListContains(&d.c.Fold.Transitions, isCorrected) || d.c.Ended() || d.isDecided() {
 		return nil
 	}
 	return slices.DeleteFunc(d.effectiveTransitions(), func(transition casefile.PastTransition) bool {

@@ -120,7 +120,7 @@ func (v *View) applyUnit(id, body string) error {
 		return nil
 	}
 
-	unit := v.units.find("", id)
+	unit := findRow(v.units, "", id)
 	unit.ID = id // the JSON does not include the id
 	for _, old := range unit.Succeeds {
 		v.addSuccessor(old, id)
@@ -141,7 +141,7 @@ func parseTextBody(body string) (string, error) {
 // permanent, even if a later district file no longer mentions it.
 func (v *View) addSuccessor(old, unit string) {
 	var units []string
-	if known := v.successors.find("", old); known != nil {
+	if known := findRow(v.successors, "", old); known != nil {
 		units = *known
 	}
 	if !slices.Contains(units, unit) {
@@ -181,7 +181,7 @@ func (v *View) resolveDivisions() {
 		unit := v.units[i].value
 		nearest := &unit
 		for range v.units { // bounded, in case the parents form a cycle
-			parent := v.units.find("", nearest.Parent)
+			parent := findRow(v.units, "", nearest.Parent)
 			if nearest.Division != "" || parent == nil {
 				break
 			}
@@ -199,7 +199,7 @@ func (v *View) resolveDivisions() {
 // A key has two parts, owner and name, such as a procedure and one of its roles. If a key needs only one part, owner is
 // "".
 //
-// To keep builds fast, the operations that modify a table are functions. As methods of a generic type, they would be
+// To keep builds fast, the operations on a table are functions. As methods of a generic type, they would be
 // recompiled in every package that uses View.
 type table[T any] []row[T]
 
@@ -208,9 +208,9 @@ type row[T any] struct {
 	value       T
 }
 
-// find returns a pointer to the value stored under owner and name, or nil if there is none.
-func (t table[T]) find(owner, name string) *T {
-	if at, ok := t.search(owner, name); ok {
+// findRow returns a pointer to the value stored under owner and name, or nil if there is none.
+func findRow[T any](t table[T], owner, name string) *T {
+	if at, ok := searchRow(t, owner, name); ok {
 		return &t[at].value
 	}
 	return nil
@@ -227,7 +227,7 @@ func unshareRows[T any](t *table[T], changes int) {
 
 // putRow stores value in t under the key (owner, name), replacing any existing value.
 func putRow[T any](t *table[T], owner, name string, value T) {
-	at, found := t.search(owner, name)
+	at, found := searchRow(*t, owner, name)
 	if !found {
 		*t = slices.Insert(*t, at, row[T]{owner: owner, name: name})
 	}
@@ -240,7 +240,7 @@ var errNoFact = errors.New("cannot be removed: not found in the district's organ
 // (owner, name). An empty body deletes the row instead; if there is no such row, applyRow returns errNoFact.
 func applyRow[T any](t *table[T], owner, name, body string) error {
 	if body == "" {
-		at, found := t.search(owner, name)
+		at, found := searchRow(*t, owner, name)
 		if !found {
 			return errNoFact
 		}
@@ -256,9 +256,9 @@ func applyRow[T any](t *table[T], owner, name, body string) error {
 	return nil
 }
 
-// search returns the index of the row with the given key, and true. If there is no such row, it returns the index at
+// searchRow returns the index of the row with the given key, and true. If there is no such row, it returns the index at
 // which to insert it, and false.
-func (t table[T]) search(owner, name string) (int, bool) {
+func searchRow[T any](t table[T], owner, name string) (int, bool) {
 	low, high := 0, len(t)
 	for low < high {
 		mid := (low + high) / 2

@@ -23,9 +23,9 @@ const dropped = -1
 
 // find returns the version of the named procedure. It returns 0 and false if the district does not run the procedure.
 func (t *versionTable) find(name string) (int, bool) {
-	version := t.recent.find("", name)
+	version := findRow(t.recent, "", name)
 	if version == nil {
-		version = t.settled.find("", name)
+		version = findRow(t.settled, "", name)
 	}
 	if version == nil || *version == dropped {
 		return 0, false

@@ -122,7 +122,7 @@ func (v *View) Code() string { return v.code }
 
 // Unit returns the unit with the given id, or nil.
 func (v *View) Unit(id string) *Unit {
-	if at, ok := v.units.search("", id); ok {
+	if at, ok := searchRow(v.units, "", id); ok {
 		return &v.resolved[at]
 	}
 	return nil
@@ -147,7 +147,7 @@ func (v *View) Successors(unit string) []string { return v.findSuccessors(unit, 
 // findSuccessors returns the ids of the existing units that have taken over from a dissolved unit, following chains of
 // successors. maxDepth bounds the recursion, in case the successors form a cycle.
 func (v *View) findSuccessors(unit string, maxDepth int) []string {
-	direct := v.successors.find("", unit)
+	direct := findRow(v.successors, "", unit)
 	if direct == nil || maxDepth < 0 || v.Unit(unit) != nil {
 		return nil
 	}
@@ -200,13 +200,13 @@ func (v *View) BoundUnits(procedure, role string) []string {
 	procedure, _, _ = strings.Cut(procedure, "--")
 	_, body, hasBody := strings.Cut(role, "@")
 	for _, owner := range [...]string{procedure, ""} {
-		if units := v.bindings.find(owner, role); units != nil {
+		if units := findRow(v.bindings, owner, role); units != nil {
 			return *units
 		}
 		if !hasBody {
 			continue
 		}
-		if units := v.bindings.find(owner, body); units != nil {
+		if units := findRow(v.bindings, owner, body); units != nil {
 			return UnitsOfBody(*units, role, v.Unit)
 		}
 	}

@@ -346,10 +346,10 @@ func (kc knownCheck) checkChild(path string, child Child, known nameSet) {
 }
 
 func (kc knownCheck) checkGuard(path string, guard *Guard, known nameSet) {
-	if guard == nil || guard.expr == nil {
+	if celOf(guard) == nil {
 		return
 	}
-	visitReads(guard.expr, known, func(name string, knownThere nameSet) { kc.require(path, knownThere, name) })
+	visitReads(celOf(guard).expr, known, func(name string, there nameSet) { kc.require(path, there, name) })
 }
 
 // require reports error C21 if a procedure uses the named field or document where it may not have a value yet. path is

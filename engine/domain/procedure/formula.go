@@ -57,20 +57,20 @@ func (f *Formula) Equal(other *Formula) bool {
 //
 // Any error is a [*GuardError]. Its Reason is UnknownFact if the formula needs a field that has no value.
 func (f *Formula) Eval(facts Facts) (Value, error) {
-	result, _, err := f.expression.program.Eval(&activation{facts})
+	result, _, err := celOf(f.expression).program.Eval(&activation{facts})
 	if err != nil {
 		return Value{}, f.expression.evalError(err)
 	}
 
-	value, fits := f.Field.Parse(f.textOf(result))
+	value, fits := f.Field.Parse(textOfResult(result, f.Field.Type))
 	if !fits {
 		return Value{}, &GuardError{Guard: f.expression.Source, Reason: Overflow}
 	}
 	return value, nil
 }
 
-// textOf converts a result of the formula to the text that [Field.Parse] takes.
-func (f *Formula) textOf(result ref.Val) string {
+// textOfResult converts a result of a formula to the text that [Field.Parse] takes for a field of type t.
+func textOfResult(result ref.Val, t Type) string {
 	number := ratOf(result)
 	if number == nil {
 		text, _ := result.ConvertToType(types.StringType).Value().(string)
@@ -78,7 +78,7 @@ func (f *Formula) textOf(result ref.Val) string {
 	}
 
 	places := 0
-	if f.Field.Type == Decimal {
+	if t == Decimal {
 		places = decimalPlaces
 	}
 	if rounded := number.FloatString(places); rounded != "-0" {
@@ -96,8 +96,8 @@ func (m *Machine) feeds(field string, isUsed func(computed string) bool) bool {
 func (m *Machine) withComputed(known nameSet) nameSet {
 	for _, formula := range m.Formulas {
 		hasInputs := true
-		if expr := formula.expression.expr; expr != nil { // an invalid formula has been reported already
-			visitReads(expr, known, func(name string, there nameSet) {
+		if compiled := celOf(formula.expression); compiled != nil { // an invalid formula has been reported already
+			visitReads(compiled.expr, known, func(name string, there nameSet) {
 				hasInputs = hasInputs && slices.Contains(there, name)
 			})
 		}

@@ -27,11 +27,26 @@ type Guard struct {
 	// Source is the expression from the procedure file, trimmed and normalised to Unicode NFC.
 	Source string
 
-	program  cel.Program
-	expr     ast.Expr  // nil if Source did not compile
+	compiled any       // a *celGuard, or nil if Source did not compile; see celOf
 	fields   []string  // the names of the fields that Source mentions, and of the inputs of their formulas
 	formulas []string  // those formulas, each as NAME=SOURCE, sorted
 	text     i18n.Text // the description in words, or empty if none could be generated
+}
+
+// celGuard is the compiled form of a [Guard].
+type celGuard struct {
+	program cel.Program
+	expr    ast.Expr
+}
+
+// celOf returns the compiled form of g, or nil if g is nil or did not compile. No field or method of Guard names a type
+// of CEL, because the compiler would then load CEL's and protobuf's types for every package that uses a procedure.
+func celOf(g *Guard) *celGuard {
+	if g == nil {
+		return nil
+	}
+	compiled, _ := g.compiled.(*celGuard)
+	return compiled
 }
 
 // Facts provides the data of a case to a [Guard]. Every result must come from the case's own journal, so that an
@@ -105,7 +120,7 @@ func (g *Guard) Eval(f Facts) (bool, error) {
 		return true, nil
 	}
 
-	result, _, err := g.program.Eval(&activation{f})
+	result, _, err := celOf(g).program.Eval(&activation{f})
 	if err != nil {
 		return false, g.evalError(err)
 	}
@@ -145,7 +160,7 @@ func (g *Guard) Equal(other *Guard) bool {
 // mentions reports whether the condition uses any of the given CEL variables, such as "visits". It returns false if g
 // is nil or did not compile.
 func (g *Guard) mentions(variables ...string) bool {
-	if g == nil || g.expr == nil {
+	if celOf(g) == nil {
 		return false
 	}
 
@@ -156,7 +171,7 @@ func (g *Guard) mentions(variables ...string) bool {
 		}
 		return slices.ContainsFunc(operands(e), uses)
 	}
-	return uses(g.expr)
+	return uses(celOf(g).expr)
 }
 
 // source returns g.Source, or "" for a nil guard.
@@ -245,16 +260,16 @@ func (c *compiler) compileGuard(check *guardCheck, guard *Guard) {
 		check.addError("C18", err.Error())
 		return
 	}
-	guard.program = program
-	guard.expr = checked.NativeRep().Expr()
-	guard.fields = mentionedFields(guard.expr)
+	expr := checked.NativeRep().Expr()
+	guard.compiled = &celGuard{program, expr}
+	guard.fields = mentionedFields(expr)
 	if check.formula != nil {
 		return
 	}
 
 	// A guard that cannot be described in words is still valid. Guard.Text then shows its source.
 	words := describer{guardEnv: c.guards}
-	text := words.clause(guard.expr)
+	text := words.clause(expr)
 	if !words.failed {
 		guard.text = text
 	}
@@ -405,10 +420,10 @@ func visitReads(e ast.Expr, known nameSet, read func(string, nameSet)) {
 // ensuredBy returns the fields that are certain to have a value whenever g is true, because g tests them with has(). It
 // returns nil if g is nil or did not compile.
 func ensuredBy(g *Guard) nameSet {
-	if g == nil || g.expr == nil {
+	if celOf(g) == nil {
 		return nil
 	}
-	return knownIf(g.expr, true)
+	return knownIf(celOf(g).expr, true)
 }
 
 // knownIf returns the fields that are certain to have a value if the CEL expression e evaluates to the given result.

@@ -10,6 +10,20 @@ import "sync"
 //
 // Recent is safe for concurrent use. Cached values are shared between callers, and must not be modified.
 type Recent[K comparable, V any] struct {
+	// Get returns the value cached for key, or the zero value and false if there is none. Reading a value does not
+	// delay its eviction.
+	Get func(key K) (value V, ok bool)
+	// Put caches value under key, and may evict older values to make room. weight is the value's size, in the unit of
+	// the capacity that was passed to [NewRecent].
+	Put func(key K, value V, weight int)
+	// Delete removes the value cached for key, if any.
+	Delete func(key K)
+	// Clear removes all values.
+	Clear func()
+}
+
+// generations holds the values of a [Recent].
+type generations[K comparable, V any] struct {
 	generation int // the total weight at which a generation is full
 
 	mu         sync.Mutex
@@ -23,15 +37,14 @@ type weighed[V any] struct {
 }
 
 // NewRecent returns an empty size-limited cache that does not belong to any [Group]. capacity is in the same unit as
-// the weights (sizes) passed to [Recent.Put]. The cache keeps at least that much of the newest data, and may hold about
+// the weights (sizes) passed to Put. The cache keeps at least that much of the newest data, and may hold about
 // twice as much.
 func NewRecent[K comparable, V any](capacity int) *Recent[K, V] {
-	return &Recent[K, V]{generation: capacity}
+	c := &generations[K, V]{generation: capacity}
+	return &Recent[K, V]{Get: c.get, Put: c.put, Delete: c.delete, Clear: c.clear}
 }
 
-// Get returns the value cached for key, or the zero value and false if there is none. Reading a value does not delay
-// its eviction.
-func (c *Recent[K, V]) Get(key K) (value V, ok bool) {
+func (c *generations[K, V]) get(key K) (value V, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
@@ -42,9 +55,7 @@ func (c *Recent[K, V]) Get(key K) (value V, ok bool) {
 	return cached.value, ok
 }
 
-// Put caches a value under a key, and may evict older values to make room. The weight is the value's size, in the unit
-// of the limit that was passed to [NewRecent].
-func (c *Recent[K, V]) Put(key K, value V, weight int) {
+func (c *generations[K, V]) put(key K, value V, weight int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
@@ -58,16 +69,14 @@ func (c *Recent[K, V]) Put(key K, value V, weight int) {
 	c.weight += weight - replaced.weight
 }
 
-// Delete removes the value cached for key, if any.
-func (c *Recent[K, V]) Delete(key K) {
+func (c *generations[K, V]) delete(key K) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.young, key)
 	delete(c.old, key)
 }
 
-// Clear removes all values.
-func (c *Recent[K, V]) Clear() {
+func (c *generations[K, V]) clear() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.young = nil

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/lib/concurrent"
 	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -28,8 +29,8 @@ var ErrNoDistrict = fmt.Errorf("no such district: %w", store.ErrNotFound)
 // ConfigLogs is safe for concurrent use.
 type ConfigLogs struct {
 	store  store.ConfigLogs
-	ttl    time.Duration // see CacheTTL
-	readAt sync.Map      // district → the time.Time at which Recent last began a read
+	ttl    time.Duration  // see CacheTTL
+	readAt concurrent.Map // district → the time.Time at which Recent last began a read
 
 	bulkRead chan struct{} // a semaphore with one slot; see readAllMetadata
 
@@ -80,6 +81,7 @@ func CacheTTL(s store.Store) time.Duration {
 // for other nodes' copies to expire. Pass the store's [CacheTTL], or 0 to turn off both behaviours.
 func NewConfigLogs(s store.ConfigLogs, ttl time.Duration) *ConfigLogs {
 	return &ConfigLogs{
+		readAt:   new(sync.Map),
 		store:    s,
 		ttl:      ttl,
 		bulkRead: make(chan struct{}, 1),

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/lib/concurrent"
 	"github.com/motcua/motcua/engine/internal/runtime/directory"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -48,8 +49,8 @@ type Monitor struct {
 	runs     atomic.Int32 // the number of active scheduler runs; see BeginRun
 	planned  atomic.Pointer[Status]
 	failures atomic.Int64
-	awaited  sync.Map // unfinished work (*awaited); a log's key is its district, a job call is its own key
-	outages  sync.Map // by district, the LocalNow at which it was last unreachable; "" stands for all districts
+	awaited  concurrent.Map // unfinished work (*awaited); a log's key is its district, a job call is its own key
+	outages  concurrent.Map // by district, the LocalNow at which it was last unreachable; "" stands for all districts
 
 	mu       sync.Mutex
 	current  map[stallKey]Stall
@@ -65,6 +66,8 @@ func New(config Config) *Monitor {
 		log:       config.Log,
 		localNow:  config.LocalNow,
 		virtual:   config.Virtual,
+		awaited:   new(sync.Map),
+		outages:   new(sync.Map),
 		current:   map[stallKey]Stall{},
 		pending:   map[*store.Change]pendingCommit{},
 	}

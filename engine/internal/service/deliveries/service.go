@@ -8,6 +8,7 @@ package deliveries
 import (
 	"sync"
 
+	"github.com/motcua/motcua/engine/internal/lib/concurrent"
 	"github.com/motcua/motcua/engine/internal/service/districtconfig"
 )
 
@@ -15,7 +16,7 @@ import (
 // concurrent use.
 type Service struct {
 	districts    *districtconfig.Service // supplies the store and the clock
-	destinations *sync.Map               // maps a destination's name to its *destination
+	destinations concurrent.Map          // maps a destination's name to its *destination
 }
 
 // New returns a Service that uses the store and the clock of d. An engine has one such Service.
