@@ -54,7 +54,7 @@ func (p *publication) adviseNewerChildren(shipped source.Lookup) {
 		child := diag.Args[0]
 		used, _ := p.lookup(child) // it was found, or there would be another diagnostic
 		builtIn, _ := shipped(child)
-		if old, later := source.ReadHeading(used).Version, source.ReadHeading(builtIn).Version; later > old {
+		if old, later := ReadHeading(used).Version, ReadHeading(builtIn).Version; later > old {
 			p.diagnostics[i].Message = i18n.T("version %d of the child procedure “%s” does not fit the values that this procedure passes; first adopt %s@%d, which is built in",
 				old, child, child, later)
 		}
