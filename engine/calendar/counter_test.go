@@ -26,7 +26,7 @@ func sessions(t *testing.T, items ...string) (list []calendar.Sessions) {
 		for _, word := range words[1:] {
 			if span, ok := calendar.ParseSession(word); ok {
 				s.Hours = append(s.Hours, span)
-			} else if s.Season, ok = calendar.ParseSeason(word); !ok {
+			} else if s.Season, ok = parseSeason(word); !ok {
 				t.Fatalf("cannot read %q", word)
 			}
 		}

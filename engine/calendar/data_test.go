@@ -137,7 +137,7 @@ func TestWithOverridesAppliesDistrictHoursAndKeepsBaseUnchanged(t *testing.T) {
 // The first matching sessions apply, and a season may span the new year.
 func TestFirstMatchingSeasonSetsOfficeHours(t *testing.T) {
 	d := shipped(t, "weekdays").Data()
-	winter, ok := calendar.ParseSeason("10-16..04-15")
+	winter, ok := parseSeason("10-16..04-15")
 	if !ok {
 		t.Fatal("no season")
 	}
@@ -184,7 +184,7 @@ func TestWeekdaysSessionsSeasonsAndOffsetsParseAndFormat(t *testing.T) {
 		}
 	}
 	for _, bad := range []string{"04-31..10-15", "4-16..10-15", "04-16", "04-16..10-15 ", "00-01..01-01"} {
-		if s, ok := calendar.ParseSeason(bad); ok {
+		if s, ok := parseSeason(bad); ok {
 			t.Errorf("%q is %v", bad, s)
 		}
 	}
@@ -248,4 +248,9 @@ func TestEveryPartOfASessionSeasonOrOffsetMustBeWellFormed(t *testing.T) {
 			}
 		}
 	}
+}
+
+func parseSeason(text string) (season calendar.Season, ok bool) {
+	err := season.UnmarshalText([]byte(text))
+	return season, err == nil
 }

@@ -56,7 +56,7 @@ func drawSessions(t *rapid.T) calendar.Sessions {
 	s.Days = calendar.Weekdays(rapid.IntRange(1, 127).Draw(t, "weekdays"))
 	s.Hours = drawHours(t)
 	if rapid.Bool().Draw(t, "seasonal") {
-		s.Season, _ = calendar.ParseSeason(rapid.SampledFrom([]string{"04-16..10-15", "10-16..04-15", "02-29..03-01"}).Draw(t, "season"))
+		s.Season, _ = parseSeason(rapid.SampledFrom([]string{"04-16..10-15", "10-16..04-15", "02-29..03-01"}).Draw(t, "season"))
 	}
 	return s
 }

@@ -31,7 +31,7 @@ var shippedTasks = map[string]string{
 
 func TestApplicantIsToldOfEveryWaitOfEveryShippedProcedure(t *testing.T) {
 	names := procedures.Names()
-	if !testenv.Full {
+	if !testenv.Full() {
 		names = []string{"birth-registration", "first-land-certificate"}
 	}
 

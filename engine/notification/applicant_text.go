@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/outbound"
 )
@@ -71,7 +72,7 @@ About your case %s (%s):
 		ReplyTo:  a.progress.Desk.Email,
 		Topics:   []view.Topic{a.owed.topic},
 		Language: a.Lang,
-		Subject:  oneLine(subject),
+		Subject:  presenter.OneLine(subject),
 		Text:     body.String(),
 	}
 }

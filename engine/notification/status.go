@@ -332,3 +332,11 @@ func isSameContact(d *presenter.Case, earlier string) bool {
 	typed := d.PrivateValue(procedure.Phone, commitment)
 	return typed != nil && presenter.ParseContact(string(typed)) == presenter.ParseContact(d.Values()[procedure.Phone])
 }
+
+// deref returns *p, or the zero value if p is nil.
+func deref[T any](p *T) (v T) {
+	if p != nil {
+		v = *p
+	}
+	return v
+}

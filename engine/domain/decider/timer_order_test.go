@@ -23,7 +23,7 @@ import (
 // case is voided and replaced. Every timer must end with the same due date and the same lateness.
 func TestEnteringReceiptDocumentsAndOfficeClosuresLateGivesSameDueDatesAsPromptEntry(t *testing.T) {
 	histories := 1000
-	if !testenv.Full {
+	if !testenv.Full() {
 		histories = 6
 	}
 	setChecks(t, histories)

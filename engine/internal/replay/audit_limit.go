@@ -190,7 +190,7 @@ func (c *calendarChange) datesIn(from, to time.Time) []calendar.Date {
 func calendarWithout(changes []*calendarChange) *calendar.Calendar {
 	cal := changes[0].before
 	for _, later := range changes[1:] {
-		next, err := later.applyTo(cal)
+		next, err := RepeatCalendarChange(cal, later.before, later.after, later.dates)
 		if err != nil {
 			continue // the later change depends on the first
 		}
@@ -199,14 +199,14 @@ func calendarWithout(changes []*calendarChange) *calendar.Calendar {
 	return cal
 }
 
-// applyTo repeats this calendar change on another calendar. It returns a copy of cal with the closures and office hours
-// that the change introduced. It returns an error if the result is not a valid calendar.
-func (c *calendarChange) applyTo(cal *calendar.Calendar) (*calendar.Calendar, error) {
-	// Take only the closures on this change's dates. c.after also has the closures of all earlier changes, and the
+// RepeatCalendarChange returns a copy of cal with the office hours that the change from before to after introduced, and
+// with its closures on the sorted dates. It returns an error if the result is not a valid calendar.
+func RepeatCalendarChange(cal, before, after *calendar.Calendar, dates []calendar.Date) (*calendar.Calendar, error) {
+	// Take only the closures on this change's dates. after also has the closures of all earlier changes, and the
 	// caller wants a calendar without one of those changes.
 	var overrides calendar.Overrides
-	for _, closure := range c.after.Data().Closures {
-		if _, isNew := slices.BinarySearch(c.dates, closure.Date); isNew {
+	for _, closure := range after.Data().Closures {
+		if _, isNew := slices.BinarySearch(dates, closure.Date); isNew {
 			overrides.Closures = append(overrides.Closures, closure)
 		}
 	}
@@ -215,19 +215,19 @@ func (c *calendarChange) applyTo(cal *calendar.Calendar) (*calendar.Calendar, er
 	if err != nil {
 		return nil, err
 	}
-	if configlog.HasSameHours(c.before.Data(), c.after.Data()) {
+	if configlog.HasSameHours(before.Data(), after.Data()) {
 		return withClosures, nil
 	}
 
 	// Build a new calendar, because overrides cannot add a working day to the week.
 	data := withClosures.Data()
-	data.Sessions = c.after.Data().Sessions
+	data.Sessions = after.Data().Sessions
 	withHours, err := calendar.New(data)
 	if err != nil {
 		return nil, err
 	}
 	// Apply the new hours from their first day. Earlier days keep the hours of cal.
-	return configlog.HoursChange{From: configlog.HoursBegan(c.after.Data()), IsStated: true}.Apply(cal, withHours)
+	return configlog.HoursChange{From: configlog.HoursBegan(after.Data()), IsStated: true}.Apply(cal, withHours)
 }
 
 // describe returns the audit message for what the change did to a case that was open in the given period. It names only

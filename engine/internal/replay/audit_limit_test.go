@@ -1,9 +1,10 @@
-package replay
+package replay_test
 
 import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/replay"
 )
 
 // Undoing one calendar change keeps the hours of a later one, even if those add a working day to the week.
@@ -19,10 +20,11 @@ func TestUndoingCalendarChangeKeepsWorkingDayAddedByLaterChange(t *testing.T) {
 		}
 		return cal
 	}
-	cal := calendarWithout([]*calendarChange{
-		{before: open("mon-fri"), after: open("mon-thu")},
-		{before: open("mon-thu"), after: open("tue-sat")},
-	})
+	// The change that is undone led from mon-fri to mon-thu.
+	cal, err := replay.RepeatCalendarChange(open("mon-fri"), open("mon-thu"), open("tue-sat"), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
 	if saturday := calendar.DateOf(2026, 3, 7); cal.Hours(saturday) == nil {
 		t.Errorf("Saturday does not count: %s", cal.JSON())
 	}

@@ -147,7 +147,7 @@ func (c *change) editYear() error {
 	}
 
 	february := func(day int) string { return zone.FormatDate(calendar.DateOf(year, time.February, day)) }
-	off := c.AskLines("closed", c.Tr("Days off"), formatClosures(closed, c.Lang, zone)).
+	off := c.AskLines("closed", c.Tr("Days off"), FormatClosures(closed, c.Lang, zone)).
 		WithHint(c.Tr("One period on each line, like: %s - %s Lunar New Year", february(14), february(18)))
 	swapped := c.AskLines("worked", c.Tr("Make-up working days"), strings.Join(swaps, "\n")).
 		WithHint(c.Tr("One day on each line, like: %s instead of %s", february(20), february(19)))
@@ -155,7 +155,7 @@ func (c *change) editYear() error {
 	// Replace the file's days for this year, except closures for part of a day. Store the days off first, because
 	// readSwaps looks them up.
 	file.Closures = slices.DeleteFunc(file.Closures, isWholeDayOfYear)
-	file.Closures = append(file.Closures, readClosures(off, year, closed, zone)...)
+	file.Closures = append(file.Closures, ReadClosures(off, year, closed, zone)...)
 	file.Worked = slices.DeleteFunc(file.Worked, func(w calendar.WorkedDay) bool { return w.Date.Year() == year })
 	c.readSwaps(swapped, year, worked)
 	// Require some days off, because an empty list would replace the proposed holidays and leave the year with none.
@@ -165,15 +165,15 @@ func (c *change) editYear() error {
 	return nil
 }
 
-// formatClosures formats days off as text for a form, which [readClosures] parses back. Consecutive days with the same
+// FormatClosures formats days off as text for a form, which [ReadClosures] parses back. Consecutive days with the same
 // title share one line, such as "14/02/2027 – 18/02/2027 Lunar New Year". It sorts list in place.
-func formatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone) string {
+func FormatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone) string {
 	slices.SortFunc(list, compareClosureDates)
 
 	var lines []string
 	for len(list) > 0 {
 		n := 1
-		// Start a new line after admin.MaxClosedDays days, because readClosures rejects a longer period.
+		// Start a new line after admin.MaxClosedDays days, because ReadClosures rejects a longer period.
 		for n < min(len(list), admin.MaxClosedDays) && list[n].Date == list[n-1].Date+1 && list[n].Title == list[0].Title {
 			n++
 		}
@@ -181,7 +181,7 @@ func formatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone
 
 		// Quote a title that would be parsed wrongly, for example because it begins with a date.
 		title := list[0].Title.In(lang)
-		if _, _, words := readDays(days+" "+title, list[0].Date.Year(), local); words != title {
+		if _, _, words := ReadDays(days+" "+title, list[0].Date.Year(), local); words != title {
 			title = "“" + title + "”"
 		}
 
@@ -191,13 +191,13 @@ func formatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone
 	return strings.Join(lines, "\n")
 }
 
-// readClosures parses the days off that an administrator has typed for a year, and returns one closure per day. Each
+// ReadClosures parses the days off that an administrator has typed for a year, and returns one closure per day. Each
 // line has a date or a date range and then a title, such as "14/02 - 18/02 Lunar New Year". If a line is invalid,
-// readClosures records an error on the input, and the result is incomplete.
+// ReadClosures records an error on the input, and the result is incomplete.
 //
 // known lists the existing closures. A line with the same title as one of them keeps that closure's translation and
 // legal basis, which the form does not show.
-func readClosures(in *forms.Input, year int, known []calendar.Closure, local calendar.Zone) []calendar.Closure {
+func ReadClosures(in *forms.Input, year int, known []calendar.Closure, local calendar.Zone) []calendar.Closure {
 	var list []calendar.Closure
 	for line := range strings.Lines(in.Value()) {
 		line = strings.TrimSpace(line)
@@ -206,7 +206,7 @@ func readClosures(in *forms.Input, year int, known []calendar.Closure, local cal
 		}
 
 		// A single date is a period of one day. An unparsable line yields no title, and so is refused below.
-		from, to, words := readDays(line, year, local)
+		from, to, words := ReadDays(line, year, local)
 		to = cmp.Or(to, from)
 		title, hasTitle := i18n.Parse(words)
 		isInYear := from.Year() == year && to.Year() == year
@@ -245,7 +245,7 @@ func (c *change) readSwaps(in *forms.Input, year int, known []calendar.WorkedDay
 			continue
 		}
 
-		day, dayOff, _ := readDays(line, year, c.Cal.Zone())
+		day, dayOff, _ := ReadDays(line, year, c.Cal.Zone())
 		swap := calendar.WorkedDay{Date: day, For: dayOff, Title: i18n.T("Make-up working day")}
 		isSameSwap := func(x calendar.WorkedDay) bool { return x.Date == day && x.For == dayOff }
 		if i := slices.IndexFunc(known, isSameSwap); i >= 0 {
@@ -285,12 +285,12 @@ var typedDays = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^` + typedDay + `(?:` + separator + typedDay + `)?` + words + `$`)
 })
 
-// readDays parses a typed line that has one or two dates followed by optional text, such as "14/02 - 18/02 Lunar New
+// ReadDays parses a typed line that has one or two dates followed by optional text, such as "14/02 - 18/02 Lunar New
 // Year". The year parameter is the default for dates without a year.
 //
 // It returns the two dates and the text, without any enclosing “ and ”. The second date is 0 if the line has only one.
 // All results are zero if the line is invalid.
-func readDays(line string, year int, local calendar.Zone) (first, second calendar.Date, words string) {
+func ReadDays(line string, year int, local calendar.Zone) (first, second calendar.Date, words string) {
 	// Groups 1 and 2 are the first date and its year, 3 and 4 the second date and its year, and 5 the words.
 	parts := typedDays().FindStringSubmatch(line)
 	if parts == nil {
@@ -317,7 +317,7 @@ func readDays(line string, year int, local calendar.Zone) (first, second calenda
 	if strayDate.MatchString(words) { // a further date would be mistaken for part of the title
 		return 0, 0, ""
 	}
-	// Remove the quotes that formatClosures puts around a title that would otherwise be misread or rejected.
+	// Remove the quotes that FormatClosures puts around a title that would otherwise be misread or rejected.
 	if strings.HasPrefix(words, "“") && strings.HasSuffix(words, "”") {
 		words = words[len("“") : len(words)-len("”")]
 	}

@@ -1,10 +1,11 @@
-package adminui
+package adminui_test
 
 import (
 	"net/url"
 	"slices"
 	"testing"
 
+	"github.com/motcua/motcua/adapters/webui/internal/adminui"
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -22,12 +23,12 @@ func FuzzReadClosures(f *testing.F) {
 	f.Fuzz(func(t *testing.T, typed string) {
 		form := &forms.Inputs{Language: i18n.VI, Posted: url.Values{"days": {typed}}}
 		in := form.Ask("days", "long", "", "")
-		list := readClosures(in, 2027, nil, calendar.Zone{})
+		list := adminui.ReadClosures(in, 2027, nil, calendar.Zone{})
 		if in.Problem != "" {
 			return
 		}
-		written := form.Ask("none", "long", "", formatClosures(list, i18n.VI, calendar.Zone{}))
-		if back := readClosures(written, 2027, list, calendar.Zone{}); !slices.EqualFunc(back, list, func(a, b calendar.Closure) bool {
+		written := form.Ask("none", "long", "", adminui.FormatClosures(list, i18n.VI, calendar.Zone{}))
+		if back := adminui.ReadClosures(written, 2027, list, calendar.Zone{}); !slices.EqualFunc(back, list, func(a, b calendar.Closure) bool {
 			return a.Date == b.Date && a.Title.VI == b.Title.VI
 		}) {
 			t.Errorf("%q is written as %q: %s", typed, written.Value(), written.Problem)
@@ -44,8 +45,8 @@ func TestTypedDaysOffAreParsedInCalendarsDayFirstMonthFirstOrYearFirstFormat(t *
 		calendar.DayFirst: "4/7 - 5/7 Fair", calendar.MonthFirst: "7/4 - 7/5 Fair", calendar.YearFirst: "2027-07-04 - 2027-07-05 Fair",
 	} {
 		local := (&calendar.Data{Dates: order}).LocalZone()
-		for _, line := range []string{typed, formatClosures(closed, i18n.EN, local)} {
-			if from, to, words := readDays(line, 2027, local); from != closed[0].Date || to != closed[1].Date || words != "Fair" {
+		for _, line := range []string{typed, adminui.FormatClosures(closed, i18n.EN, local)} {
+			if from, to, words := adminui.ReadDays(line, 2027, local); from != closed[0].Date || to != closed[1].Date || words != "Fair" {
 				t.Errorf("%q is read as %s to %s, %q", line, from, to, words)
 			}
 		}

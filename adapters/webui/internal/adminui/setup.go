@@ -28,7 +28,7 @@ import (
 type setup struct {
 	*change
 	page  setupPage
-	staff []staffMember
+	staff []StaffMember
 	// workers lists the logins of the staff who handle cases. Only they get a role that is given to a whole unit.
 	workers []string
 	// These fields hold the secret from the set-up URL, and an idempotency key for the submission. See [signin.Setup].
@@ -43,7 +43,7 @@ type setupPage struct {
 	Ward, Code, Pasted *forms.Input
 	Hours, Saturday    *forms.Input
 	Contact            []*forms.Input // the front desk's telephone, address and e-mail
-	Staff              []staffMember
+	Staff              []StaffMember
 	Skipped            forms.DiagnosticList[string] // pasted rows that could not be parsed
 	Repeated           forms.DiagnosticList[string] // names from pasted rows that were already in the list
 	Units              []setupUnit
@@ -57,10 +57,10 @@ type setupPage struct {
 	Warnings      []string // shown once; pressing Finish again accepts them
 }
 
-// staffMember is one person in the staff list of the set-up form. It adds a login, a unit id and any validation
+// StaffMember is one person in the staff list of the set-up form. It adds a login, a unit id and any validation
 // messages to the row that the user entered.
-type staffMember struct {
-	staffRow
+type StaffMember struct {
+	StaffRow
 	Login, Remark string
 	// NameProblem and EmailProblem are validation errors for the two cells, or "".
 	NameProblem, EmailProblem string
@@ -83,7 +83,7 @@ func (setupPage) Number(i int) int { return i + 1 }
 
 // post returns the form value that selects this member for a role: the unit id and the login, separated by a space.
 // [setup.fillRoles] reads such values.
-func (m staffMember) post() string { return m.unit + " " + m.Login }
+func (m StaffMember) post() string { return m.unit + " " + m.Login }
 
 // setupCalendar names the calendar of holidays for a district that is created with the set-up form.
 const setupCalendar = "vietnam"
@@ -217,7 +217,7 @@ const maxStaff = 500
 func (s *setup) askStaff() {
 	in := s.Ask("pasted", "long", s.Tr("Paste from a spreadsheet"), "")
 	in.WithHint(s.Tr("Columns: name, unit, post and, for notifications, e-mail. If you copy the headings too, the columns can be in any order."))
-	pasted, skipped, err := parseStaff(s.Posted.Get("pasted"))
+	pasted, skipped, err := ParseStaff(s.Posted.Get("pasted"))
 	if err != nil {
 		in.Refuse("%s", ui.Sentence(i18n.ErrorText(err).In(s.Language)))
 	} else {
@@ -228,7 +228,7 @@ func (s *setup) askStaff() {
 	// Two identical rows in one paste may be two people, so add both. Skip a row as often as the table already has it,
 	// so that the user can paste an extended sheet again. Rows with the same e-mail address are one person.
 	var repeated []string
-	listed := map[staffRow]int{}
+	listed := map[StaffRow]int{}
 	for _, row := range rows {
 		listed[row]++
 	}
@@ -262,16 +262,16 @@ func (s *setup) askStaff() {
 
 // keptRows returns the rows of the staff table as the user submitted them. If the user pressed a row's Remove button,
 // that row is left out.
-func (s *setup) keptRows() (rows []staffRow) {
+func (s *setup) keptRows() (rows []StaffRow) {
 	for i := range s.Posted["staff.name"] {
 		cell := func(column string) string {
 			if cells := s.Posted["staff."+column]; i < len(cells) {
-				return cleanCell(cells[i])
+				return CleanCell(cells[i])
 			}
 			return ""
 		}
 		if s.Posted.Get("remove") != strconv.Itoa(i) {
-			rows = append(rows, staffRow{cell("name"), cell("unit"), cell("post"), cell("email")})
+			rows = append(rows, StaffRow{cell("name"), cell("unit"), cell("post"), cell("email")})
 		}
 	}
 	return rows
@@ -280,7 +280,7 @@ func (s *setup) keptRows() (rows []staffRow) {
 // mergeUnits handles the button that merges one unit of the staff list into another, as when a unit's name was spelt in
 // two ways. It changes the unit in the affected rows. It also rewrites the values in s.Posted that give a role to the
 // old unit. It does nothing if no merge was requested.
-func (s *setup) mergeUnits(rows []staffRow) {
+func (s *setup) mergeUnits(rows []StaffRow) {
 	// The button's value is the id of the old unit, a space, and the title of the unit that remains.
 	fromID, toTitle, ok := strings.Cut(s.Posted.Get("merge"), " ")
 	if !ok {
@@ -289,7 +289,7 @@ func (s *setup) mergeUnits(rows []staffRow) {
 
 	for i := range rows {
 		if s.unitID(rows[i].Unit) == fromID {
-			rows[i].Unit = cleanCell(toTitle)
+			rows[i].Unit = CleanCell(toTitle)
 		}
 	}
 
@@ -341,8 +341,8 @@ func (s *setup) unitID(cell string) string {
 // addMember adds one row of the staff list to s.staff and to the district's configuration. It creates the row's unit if
 // necessary, and generates a login from the name. Rows with the same name count as different people, unless they also
 // have the same non-empty e-mail address.
-func (s *setup) addMember(row staffRow) {
-	member := staffMember{staffRow: row, unit: s.unitID(row.Unit)}
+func (s *setup) addMember(row StaffRow) {
+	member := StaffMember{StaffRow: row, unit: s.unitID(row.Unit)}
 	if s.file.Unit(member.unit) == nil {
 		s.file.Units = append(s.file.Units, organisation.Unit{
 			ID:    member.unit,
@@ -352,7 +352,7 @@ func (s *setup) addMember(row staffRow) {
 	}
 
 	// One person can have several rows, such as one for each of their units. Those rows share a login.
-	isSamePerson := func(other staffMember) bool {
+	isSamePerson := func(other StaffMember) bool {
 		return row.Email != "" && other.Email == row.Email && other.Name == row.Name
 	}
 	if i := slices.IndexFunc(s.staff, isSamePerson); i >= 0 {
@@ -435,7 +435,7 @@ func (s *setup) askAdministrator() string {
 	all, _ := s.people("", chairPost)
 	in := s.Choose("administrator", s.Tr("Who are you?"), "", "", all).Required()
 	s.page.Administrator = in.WithHint(s.Tr("You become the administrator. Have a phone with an authenticator app at hand."))
-	if i := slices.IndexFunc(s.staff, func(m staffMember) bool { return m.Login == in.Value() }); i >= 0 {
+	if i := slices.IndexFunc(s.staff, func(m StaffMember) bool { return m.Login == in.Value() }); i >= 0 {
 		s.file.SetPost(s.staff[i].unit, in.Value(), []string{organisation.Administrator})
 	}
 	return in.Value()
@@ -501,7 +501,7 @@ func (s *setup) completeStaff() {
 		s.district.Names[member.Login] = member.Name
 
 		var remarks []string
-		hasNamesake := slices.ContainsFunc(s.staff, func(other staffMember) bool {
+		hasNamesake := slices.ContainsFunc(s.staff, func(other StaffMember) bool {
 			return other.Name == member.Name && other.Login != member.Login
 		})
 		if hasNamesake {
@@ -538,7 +538,7 @@ func (s *setup) finish(administrator string) error {
 	if err := s.Check(); err != nil {
 		return err
 	}
-	hasProblem := func(member staffMember) bool { return member.NameProblem != "" || member.EmailProblem != "" }
+	hasProblem := func(member StaffMember) bool { return member.NameProblem != "" || member.EmailProblem != "" }
 	if slices.ContainsFunc(s.staff, hasProblem) {
 		return ui.BadRequest(nil, "nothing is recorded yet: correct the marked cells of the staff list")
 	}

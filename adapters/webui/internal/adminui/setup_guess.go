@@ -73,7 +73,7 @@ func (s *setup) workersOf(unit string) (logins []string) {
 func (s *setup) suggest(role neededRole) string {
 	candidates := s.staff
 	if role.needsPerson || role.Name == ui.OutsideUnit || role.Name == outsideSecond {
-		isIdle := func(member staffMember) bool { return !slices.Contains(s.workers, member.Login) }
+		isIdle := func(member StaffMember) bool { return !slices.Contains(s.workers, member.Login) }
 		candidates = slices.DeleteFunc(slices.Clone(s.staff), isIdle)
 	}
 	found := s.likelyStaffFor(role.Name, candidates)
@@ -101,7 +101,7 @@ func (s *setup) suggest(role neededRole) string {
 
 	// Suggest the whole unit if the role needs no particular officer, or if it fits everybody who handles cases there.
 	isUnfit := func(login string) bool {
-		return !slices.ContainsFunc(found, func(member staffMember) bool { return member.Login == login })
+		return !slices.ContainsFunc(found, func(member StaffMember) bool { return member.Login == login })
 	}
 	workers := s.workersOf(first.unit)
 	if !role.needsPerson || (len(workers) > 1 && !slices.ContainsFunc(workers, isUnfit)) {
@@ -110,30 +110,33 @@ func (s *setup) suggest(role neededRole) string {
 	return first.post()
 }
 
-// likelyStaffFor returns those of staff who are likely to perform a role, judging by their units and job titles. The
-// map rolePatterns has patterns for each role, best first. The result comes from the first pattern that matches
-// anybody, and is nil if none does.
-func (s *setup) likelyStaffFor(role string, staff []staffMember) []staffMember {
+// likelyStaffFor returns those of staff who are likely to perform a role, or nil.
+func (s *setup) likelyStaffFor(role string, staff []StaffMember) []StaffMember {
 	// The district's chair decides and signs, and the form has already asked who that is. The deputy chairs sign too.
 	if role == "decider" || role == "signer" {
-		found := staffWhere(staff, func(member staffMember) bool { return member.Login == s.page.Chair.Value() })
+		found := staffWhere(staff, func(member StaffMember) bool { return member.Login == s.page.Chair.Value() })
 		if role == "signer" {
-			found = append(found, staffWhere(staff, func(member staffMember) bool { return member.hasPost(deputyPost) })...)
+			found = append(found, staffWhere(staff, func(member StaffMember) bool { return member.hasPost(deputyPost) })...)
 		}
 		if found != nil {
 			return found
 		}
 	}
+	return StaffMatching(role, staff)
+}
 
+// StaffMatching returns those of staff whose units or job titles suggest role. The map rolePatterns has patterns for
+// each role, best first. The result comes from the first pattern that matches anybody, and is nil if none does.
+func StaffMatching(role string, staff []StaffMember) []StaffMember {
 	// As a last resort, use the role's name as a pattern. For example, "tai_chinh" matches the unit "Phòng Tài chính".
 	ownName := strings.ReplaceAll(role, "_", "")
 	for _, expression := range slices.Concat(rolePatterns[role], []string{ownName}) {
 		pattern := regexp.MustCompile(expression)
-		isInUnit := func(member staffMember) bool { return pattern.MatchString(i18n.Fold(spelledOut(member.Unit))) }
+		isInUnit := func(member StaffMember) bool { return pattern.MatchString(i18n.Fold(spelledOut(member.Unit))) }
 		if found := staffWhere(staff, isInUnit); found != nil {
 			return found
 		}
-		if found := staffWhere(staff, func(member staffMember) bool { return member.hasPost(pattern) }); found != nil {
+		if found := staffWhere(staff, func(member StaffMember) bool { return member.hasPost(pattern) }); found != nil {
 			return found
 		}
 	}
@@ -144,7 +147,7 @@ func (s *setup) likelyStaffFor(role string, staff []staffMember) []staffMember {
 // is known by their job title, or because the user chose them alone for the role "clerk". Somebody whose job title also
 // names civil status is not one.
 func (s *setup) isRegistryClerk(login string) bool {
-	return slices.ContainsFunc(s.staff, func(member staffMember) bool {
+	return slices.ContainsFunc(s.staff, func(member StaffMember) bool {
 		if member.Login != login {
 			return false
 		}
@@ -153,7 +156,7 @@ func (s *setup) isRegistryClerk(login string) bool {
 	})
 }
 
-func staffWhere(staff []staffMember, matches func(staffMember) bool) (found []staffMember) {
+func staffWhere(staff []StaffMember, matches func(StaffMember) bool) (found []StaffMember) {
 	for _, member := range staff {
 		if matches(member) {
 			found = append(found, member)

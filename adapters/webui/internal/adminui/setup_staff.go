@@ -17,9 +17,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// staffRow is one row of the staff list that the user pastes into the set-up form. Post is the job title. The fields
+// StaffRow is one row of the staff list that the user pastes into the set-up form. Post is the job title. The fields
 // contain no tabs or line breaks.
-type staffRow struct{ Name, Unit, Post, Email string }
+type StaffRow struct{ Name, Unit, Post, Email string }
 
 // Patterns that recognise column headings, unit names and job titles in a pasted staff list, in Vietnamese or English.
 // They match text from which [i18n.Fold] has removed case, accents and spaces, so "Họ và tên" (full name) is "hovaten".
@@ -68,13 +68,13 @@ func isPersonName(name string) bool {
 	return personName().MatchString(name) && utf8.RuneCountInString(name) <= maxNameLength
 }
 
-// parseStaff parses a staff list that was copied from a spreadsheet. It returns one row for each person, and the text
+// ParseStaff parses a staff list that was copied from a spreadsheet. It returns one row for each person, and the text
 // of the rows that it could not understand.
 //
 // A heading row determines the columns. Without a heading, the columns are name, unit and job title. A row with only a
 // unit's title starts a section for that unit. An empty unit cell, as left by merged cells, means the same unit as
 // above. Empty rows and rows above the first heading are ignored.
-func parseStaff(pasted string) (rows []staffRow, skipped []string, err error) {
+func ParseStaff(pasted string) (rows []StaffRow, skipped []string, err error) {
 	table, err := splitTable(pasted)
 	if err != nil {
 		return nil, nil, err
@@ -83,7 +83,7 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string, err error) {
 	firstHeading := slices.IndexFunc(table, func(cells []string) bool { return columnsOf(cells) != nil })
 
 	var columns map[string]int
-	var above staffRow
+	var above StaffRow
 	for i, cells := range table {
 		if found := columnsOf(cells); found != nil {
 			columns = found
@@ -112,7 +112,7 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string, err error) {
 			above.Unit = title
 		// A name that looks wrong is kept if its row has other cells, so that the user can correct it in the form.
 		case isStray || !strings.ContainsFunc(row.Name, unicode.IsLetter) || (hasOneText && !isPersonName(row.Name)):
-			skipped = append(skipped, cleanCell(strings.Join(words, " ")))
+			skipped = append(skipped, CleanCell(strings.Join(words, " ")))
 		default:
 			row.fillFromAbove(above)
 			rows = append(rows, row)
@@ -124,7 +124,7 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string, err error) {
 
 // fillFromAbove copies cells from the previous row of a staff list. It copies the unit if r.Unit is empty or a ditto
 // mark, and the job title if r.Post is a ditto mark.
-func (r *staffRow) fillFromAbove(above staffRow) {
+func (r *StaffRow) fillFromAbove(above StaffRow) {
 	if r.Unit == "" || officefile.IsDitto(r.Unit) {
 		r.Unit = above.Unit
 	}
@@ -137,9 +137,9 @@ func (r *staffRow) fillFromAbove(above staffRow) {
 // job title can be copied into every row below it.
 const maxCellLength = 300
 
-// cleanCell normalises the text of a spreadsheet cell. The result is one line with single spaces, truncated to
+// CleanCell normalises the text of a spreadsheet cell. The result is one line with single spaces, truncated to
 // maxCellLength runes.
-func cleanCell(cell string) string {
+func CleanCell(cell string) string {
 	text := strings.Join(strings.Fields(i18n.Plain(cell)), " ")
 	return strings.TrimSpace(fmt.Sprintf("%.*s", maxCellLength, text))
 }
@@ -153,7 +153,7 @@ func splitTable(pasted string) (table [][]string, err error) {
 	}
 	for _, row := range book.Sheets[0].Rows {
 		for i, cell := range row.Cells {
-			row.Cells[i] = cleanCell(cell)
+			row.Cells[i] = CleanCell(cell)
 		}
 		table = append(table, row.Cells)
 	}
@@ -193,9 +193,9 @@ func columnsOf(cells []string) map[string]int {
 	return columns
 }
 
-// readRow converts the cells of one pasted row to a staffRow. The map, which comes from columnsOf, gives the index of
+// readRow converts the cells of one pasted row to a StaffRow. The map, which comes from columnsOf, gives the index of
 // each column. If it is nil, the order is assumed to be name, unit and job title.
-func readRow(cells []string, columns map[string]int) (row staffRow) {
+func readRow(cells []string, columns map[string]int) (row StaffRow) {
 	// An e-mail address is recognised in any column.
 	if i := slices.IndexFunc(cells, func(cell string) bool { return strings.Contains(cell, "@") }); i >= 0 {
 		row.Email = cells[i]
@@ -231,7 +231,7 @@ func readRow(cells []string, columns map[string]int) (row staffRow) {
 // secretary, Chair".
 //
 // It omits posts in another body, such as the People's Council. If a title names no body, the unit decides.
-func (r staffRow) posts() (posts []string) {
+func (r StaffRow) posts() (posts []string) {
 	isOfOtherBody := func(text string) bool { return otherBody.MatchString(text) && !ownBody.MatchString(text) }
 	for _, post := range postSeparator.Split(r.Post, -1) {
 		post = i18n.Fold(post)
@@ -242,13 +242,19 @@ func (r staffRow) posts() (posts []string) {
 	return posts
 }
 
-// hasPost reports whether any of the person's [staffRow.posts] matches pattern.
-func (r staffRow) hasPost(pattern *regexp.Regexp) bool {
+// hasPost reports whether any of the person's [StaffRow.posts] matches pattern.
+func (r StaffRow) hasPost(pattern *regexp.Regexp) bool {
 	return slices.ContainsFunc(r.posts(), pattern.MatchString)
 }
 
+// IsChair reports whether the job title is that of the district's chair.
+func (r StaffRow) IsChair() bool { return r.hasPost(chairPost) }
+
+// IsHead reports whether the job title is that of a unit's head.
+func (r StaffRow) IsHead() bool { return r.hasPost(headPost) }
+
 // handlesCases guesses from the person's job titles whether they work on cases. Without a title, the guess is no.
-func (r staffRow) handlesCases() bool {
+func (r StaffRow) handlesCases() bool {
 	return slices.ContainsFunc(r.posts(), func(post string) bool {
 		isOfCases := casePost.MatchString(post) || headPost.MatchString(post) || deputyPost.MatchString(post)
 		return isOfCases && !supportPost.MatchString(post)

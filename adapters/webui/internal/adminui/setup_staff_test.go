@@ -1,4 +1,4 @@
-package adminui
+package adminui_test
 
 import (
 	"strings"
@@ -6,6 +6,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/motcua/motcua/adapters/webui/internal/adminui"
 )
 
 var pastedStaff = []struct{ name, pasted, want, skipped string }{
@@ -44,7 +46,7 @@ var pastedStaff = []struct{ name, pasted, want, skipped string }{
 
 func TestPastedStaffSpreadsheetIsParsedIntoNameUnitJobTitleAndEmail(t *testing.T) {
 	for _, c := range pastedStaff {
-		rows, skipped, err := parseStaff(c.pasted)
+		rows, skipped, err := adminui.ParseStaff(c.pasted)
 		if err != nil {
 			t.Errorf("%s: %v", c.name, err)
 		}
@@ -53,14 +55,14 @@ func TestPastedStaffSpreadsheetIsParsedIntoNameUnitJobTitleAndEmail(t *testing.T
 			got = append(got, r.Name+"|"+r.Unit+"|"+r.Post+"|"+r.Email)
 		}
 		if diff := cmp.Diff([]string{c.want, c.skipped}, []string{strings.Join(got, "; "), strings.Join(skipped, "; ")}); diff != "" {
-			t.Errorf("%s: rows and skipped lines of parseStaff (-want +got):\n%s", c.name, diff)
+			t.Errorf("%s: rows and skipped lines of ParseStaff (-want +got):\n%s", c.name, diff)
 		}
 	}
 }
 
 func TestPastedStaffThatLostLettersIsRefused(t *testing.T) {
 	for _, pasted := range []string{"Nguy?n V?n An\tM?t c?a", "L\xea Thu H\xe0"} {
-		if rows, _, err := parseStaff(pasted); err == nil || !strings.Contains(err.Error(), "CSV UTF-8") {
+		if rows, _, err := adminui.ParseStaff(pasted); err == nil || !strings.Contains(err.Error(), "CSV UTF-8") {
 			t.Errorf("%q gives %v, %v", pasted, rows, err)
 		}
 	}
@@ -79,20 +81,20 @@ func TestChairAndUnitHeadsAreRecognisedFromJobTitles(t *testing.T) {
 		"Phó Chủ tịch UBND":             {false, false},
 		"Phó Trưởng phòng":              {false, false},
 	} {
-		if r := (staffRow{Post: post}); [2]bool{r.hasPost(chairPost), r.hasPost(headPost)} != want {
+		if r := (adminui.StaffRow{Post: post}); [2]bool{r.IsChair(), r.IsHead()} != want {
 			t.Errorf("%q: chair and head are not %v", post, want)
 		}
 	}
 }
 
 func TestUnitRolesAreInferredFromAbbreviatedUnitNames(t *testing.T) {
-	s := setup{staff: []staffMember{
-		{staffRow: staffRow{Unit: "TT HCC"}},
-		{staffRow: staffRow{Unit: "Phòng KT, HT&ĐT"}},
-		{staffRow: staffRow{Unit: "VP HĐND&UBND"}},
-	}}
+	staff := []adminui.StaffMember{
+		{StaffRow: adminui.StaffRow{Unit: "TT HCC"}},
+		{StaffRow: adminui.StaffRow{Unit: "Phòng KT, HT&ĐT"}},
+		{StaffRow: adminui.StaffRow{Unit: "VP HĐND&UBND"}},
+	}
 	for i, role := range []string{"one_stop", "kinh_te", "van_phong"} {
-		if found := s.likelyStaffFor(role, s.staff); len(found) != 1 || found[0].Unit != s.staff[i].Unit {
+		if found := adminui.StaffMatching(role, staff); len(found) != 1 || found[0].Unit != staff[i].Unit {
 			t.Errorf("%s is guessed to be %v", role, found)
 		}
 	}
@@ -103,9 +105,9 @@ func FuzzParseStaff(f *testing.F) {
 		f.Add(c.pasted)
 	}
 	f.Fuzz(func(t *testing.T, pasted string) {
-		rows, _, _ := parseStaff(pasted)
+		rows, _, _ := adminui.ParseStaff(pasted)
 		for _, r := range rows {
-			if r.Name == "" || cleanCell(r.Unit) != r.Unit {
+			if r.Name == "" || adminui.CleanCell(r.Unit) != r.Unit {
 				t.Errorf("%q does not survive the form", r)
 			}
 		}

@@ -159,19 +159,19 @@ func (c *Case) OpeningDocuments() []procedure.Need {
 func (c *Case) TimeAllowed() string {
 	deadlines := slices.DeleteFunc(slices.Clone(c.Machine.Timers), func(k *procedure.Timer) bool { return k.IsPeriod })
 	if len(deadlines) == 1 {
-		return budgetForApplicants(deadlines[0].Within).In(c.Lang)
+		return BudgetForApplicants(deadlines[0].Within).In(c.Lang)
 	}
 
 	limits := mapSlice(deadlines, func(timer *procedure.Timer) string {
-		return i18n.T("%s: %s", timer.Title, budgetForApplicants(timer.Within)).In(c.Lang)
+		return i18n.T("%s: %s", timer.Title, BudgetForApplicants(timer.Within)).In(c.Lang)
 	})
 	return strings.Join(limits, ". ")
 }
 
-// budgetForApplicants describes a procedure's time limit in words suitable for applicants. A procedure can set
+// BudgetForApplicants describes a procedure's time limit in words suitable for applicants. A procedure can set
 // different limits for different conditions. The text then gives the default limit followed by the others, as in "5
 // working days; in some cases 2 working days". The conditions are left out, because they are written for officers.
-func budgetForApplicants(budget procedure.Budget) i18n.Text {
+func BudgetForApplicants(budget procedure.Budget) i18n.Text {
 	if len(budget.Limits) == 0 { // the procedure states why there is no limit
 		return budget.Reason
 	}

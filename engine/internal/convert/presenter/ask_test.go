@@ -1,4 +1,4 @@
-package presenter
+package presenter_test
 
 import (
 	"testing"
@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
 )
 
 func TestTimeLimitTextForApplicantsMentionsSharedCutOffHourOnlyOnce(t *testing.T) {
@@ -25,7 +26,7 @@ func TestTimeLimitTextForApplicantsMentionsSharedCutOffHourOnlyOnce(t *testing.T
 		"5 working days" + afterThree + "; in some cases 2 working days": {days("2", 15), days("5", 15)},
 		"5 working days; in some cases 2 working days" + afterThree:      {days("2", 15), days("5", 0)},
 	} {
-		if got := budgetForApplicants(procedure.Budget{Limits: limits}).In(i18n.EN); got != want {
+		if got := presenter.BudgetForApplicants(procedure.Budget{Limits: limits}).In(i18n.EN); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -1,9 +1,10 @@
-package presenter
+package presenter_test
 
 import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/view/outbound"
 )
 
@@ -17,13 +18,13 @@ func FuzzParseContact(f *testing.F) {
 		"Lan <lan@home.example>\r\nBcc: x": {Email: "lan@home.example"},
 		"số 12":                            {},
 	} {
-		if got := ParseContact(typed); got != want {
+		if got := presenter.ParseContact(typed); got != want {
 			f.Errorf("ParseContact(%q) = %+v, want %+v", typed, got, want)
 		}
 		f.Add(typed)
 	}
 	f.Fuzz(func(t *testing.T, typed string) {
-		to := ParseContact(typed)
+		to := presenter.ParseContact(typed)
 		if !strings.Contains(typed, to.Email) || strings.ContainsAny(to.Email, " \r\n<>,") ||
 			strings.Trim(to.Phone, "+0123456789") != "" {
 			t.Errorf("ParseContact(%q) = %+v, want only a bare address from the text, and only digits and + in the phone", typed, to)

@@ -1,4 +1,4 @@
-package presenter
+package presenter_test
 
 import (
 	"strings"
@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
 )
 
 func TestStepExpiryBlamesNobodyIfOldRulesDeductedEarlierTurns(t *testing.T) {
@@ -30,12 +31,12 @@ func TestStepExpiryBlamesNobodyIfOldRulesDeductedEarlierTurns(t *testing.T) {
 			{Seq: 2, Rules: test.expiryRules, Deadline: journal.DeadlineEvent{Timer: sla.StepTimer, Class: journal.Overdue}},
 			{Seq: 3, Rules: 8, TimerChanges: []sla.Change{{Timer: sla.StepTimer, Kind: sla.Start}}},
 		}
-		c := &Case{File: &casefile.Case{}, History: &history.History{}}
+		c := &presenter.Case{File: &casefile.Case{}, History: &history.History{}}
 		for i := range entries {
 			c.History.Entries = append(c.History.Entries, history.Entry{Recorded: &entries[i]})
 		}
-		if got := c.isSharedExpiry(&entries[1]); got != test.want {
-			t.Errorf("%s: isSharedExpiry = %v, want %v", test.name, got, test.want)
+		if got := c.IsSharedExpiry(&entries[1]); got != test.want {
+			t.Errorf("%s: IsSharedExpiry = %v, want %v", test.name, got, test.want)
 		}
 	}
 }
@@ -43,10 +44,10 @@ func TestStepExpiryBlamesNobodyIfOldRulesDeductedEarlierTurns(t *testing.T) {
 func TestTimeOfEarlierTurnsIsNotAttributedToPresentTurn(t *testing.T) {
 	notes := map[journal.Edition]string{7: "Earlier turns in this step used 55", 8: "This turn had already used 55"}
 	for rules, want := range notes {
-		c := &Case{File: &casefile.Case{}}
+		c := &presenter.Case{File: &casefile.Case{}}
 		c.File.StepTimer.Balance = sla.Balance{Allowed: 45, Used: 55}
 		c.File.Fold.Turn.Rules = rules
-		if got := c.earlierVisits().In(i18n.EN); !strings.HasPrefix(got, want) {
+		if got := c.EarlierVisits().In(i18n.EN); !strings.HasPrefix(got, want) {
 			t.Errorf("under edition %d the note is %q, want %q", rules, got, want)
 		}
 	}

@@ -1,20 +1,21 @@
-package presenter
+package presenter_test
 
 import (
 	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
 )
 
 func TestPartThatPanicsIsListedOnceWithItsCause(t *testing.T) {
-	c := &Case{District: &District{Lang: i18n.EN}}
-	if !c.Derive(PartTimeline, func() {}) || c.Missing != nil {
+	c := &presenter.Case{District: &presenter.District{Lang: i18n.EN}}
+	if !c.Derive(presenter.PartTimeline, func() {}) || c.Missing != nil {
 		t.Fatalf("a sound part gave %+v", c.Missing)
 	}
 
 	for range 2 {
-		if c.Derive(PartBreakdown, func() { panic("no such span") }) {
+		if c.Derive(presenter.PartBreakdown, func() { panic("no such span") }) {
 			t.Error("Derive reports success after a panic")
 		}
 	}

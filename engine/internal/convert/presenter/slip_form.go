@@ -66,7 +66,7 @@ func (d *District) formOf(kind view.SlipKind, received calendar.Date) (view.Slip
 		return view.SlipForm{Kind: kind, Source: receipt.Source, Language: receipt.Language}, ok
 	}
 
-	form, ok := slipForm(kind, received)
+	form, ok := SlipForm(kind, received)
 	form.Language = d.Lang
 	if !d.Calendar().Zone().IsVietnam() {
 		form.Number = ""
@@ -76,10 +76,10 @@ func (d *District) formOf(kind view.SlipKind, received calendar.Date) (view.Slip
 	return form, ok
 }
 
-// slipForm returns the title, number and legal source of the official Vietnamese form of the given kind, for a case
+// SlipForm returns the title, number and legal source of the official Vietnamese form of the given kind, for a case
 // received on the given date. It returns false if there is no such form. For a date before all the known regulations,
 // it uses the earliest.
-func slipForm(kind view.SlipKind, received calendar.Date) (view.SlipForm, bool) {
+func SlipForm(kind view.SlipKind, received calendar.Date) (view.SlipForm, bool) {
 	i := slices.IndexFunc(forms, func(f prescribedForm) bool { return f.kind == kind })
 	if i < 0 {
 		return view.SlipForm{}, false

@@ -20,7 +20,7 @@ func TestTimelineShowsWaitForApplicantOrDateAsPausedAndWaitForRelatedCaseAsWaiti
 		procedure.WaitsForChild:     view.SegmentWaiting,
 		journal.WaitParent:          view.SegmentWaiting,
 	} {
-		if got := segmentKind(&attribution.Span{Wait: string(wait)}); got != want {
+		if got := SegmentKind(&attribution.Span{Wait: string(wait)}); got != want {
 			t.Errorf("a wait for %q has the kind %d, want %d", wait, got, want)
 		}
 	}

@@ -1,4 +1,4 @@
-package overlay
+package overlay_test
 
 import (
 	"reflect"
@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/motcua/motcua/engine/internal/runtime/overlay"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -17,7 +18,7 @@ func TestOverlayPassesNoWriteToUnderlyingStore(t *testing.T) {
 		"ListDefinitions", "NextSweeps", "Item", "Items", "CaseByNumber", "Revisions", "Search", "Secret", "Totals",
 		"SearchAny",
 	}
-	port, own := reflect.TypeFor[store.Store](), reflect.TypeFor[*Overlay]()
+	port, own := reflect.TypeFor[store.Store](), reflect.TypeFor[*overlay.Overlay]()
 	for i := range port.NumMethod() {
 		name := port.Method(i).Name
 		m, _ := own.MethodByName(name)

@@ -192,10 +192,13 @@ func overridesOf(s *configlog.State) (kept keptOverrides, err error) {
 // SharedClosures returns the days off in a district's latest calendar, without those that the district added itself.
 func SharedClosures(state *configlog.State) ([]calendar.Closure, error) {
 	kept, err := overridesOf(state)
+	if err != nil {
+		return nil, err
+	}
 	closures := slices.Clone(state.LatestCalendar().Data().Closures)
 	return slices.DeleteFunc(closures, func(c calendar.Closure) bool {
 		return slices.ContainsFunc(kept.Overrides.Closures, func(own calendar.Closure) bool { return own.Date == c.Date })
-	}), err
+	}), nil
 }
 
 // IsBasedOn reports whether a district's latest calendar was built from base and the district's own hours and closures.

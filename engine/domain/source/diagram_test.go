@@ -1,4 +1,4 @@
-package procedure_test
+package source_test
 
 import (
 	"flag"
@@ -45,7 +45,7 @@ func TestDiagramsMatchGoldenFiles(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			path := filepath.Join("testdata", "diagram", name)
-			if flag.Lookup("update").Value.String() == "true" { // declared in hash_test.go
+			if flag.Lookup("update").Value.String() == "true" { // declared in broken_test.go
 				if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
 					t.Fatal(err)
 				}

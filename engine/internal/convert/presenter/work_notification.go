@@ -1,4 +1,4 @@
-package notification
+package presenter
 
 import (
 	"cmp"
@@ -9,28 +9,31 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/calendar/timetext"
+	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/outbound"
 )
 
-// notificationRows is the maximum number of cases that a notification lists under one heading. Findings and reminders
+// NotificationRows is the maximum number of cases that a notification lists under one heading. Findings and reminders
 // are exempt, because each is sent only once and would otherwise be lost.
-const notificationRows = 10
+const NotificationRows = 10
 
-// workNotification holds the data for composing one message to an officer about their cases.
-type workNotification struct {
-	name     string // the officer's name
-	site     string // the base URL for links, without a trailing slash; "" for no links
-	now      time.Time
-	calendar *calendar.Calendar
-	// items must not be empty. Within each topic, the message lists the items in this order.
-	items []workItem
+// WorkNotification holds the data for composing one message to an officer about their cases.
+type WorkNotification struct {
+	Name     string // the officer's name
+	Site     string // the base URL for links, without a trailing slash; "" for no links
+	Now      time.Time
+	Calendar *calendar.Calendar
+	// Items must not be empty. Within each topic, the message lists the items in this order.
+	Items []WorkItem
 }
 
-// workItem is one thing that a notification tells an officer about a case, such as that the case was sent back or is
+// WorkItem is one thing that a notification tells an officer about a case, such as that the case was sent back or is
 // nearly due.
-type workItem struct {
+type WorkItem struct {
 	Topic   view.Topic
 	Case    *view.Case
 	Remark  string        // a head's reminder, why the case came back, or the last day to apologise; may be ""
@@ -41,24 +44,24 @@ type workItem struct {
 }
 
 // isSentOnce reports whether the item is a finding or a reminder, which no later notification repeats.
-func (item workItem) isSentOnce() bool {
+func (item WorkItem) isSentOnce() bool {
 	return item.Finding != nil || item.Topic == view.TopicReminder
 }
 
-// notification composes the message to the officer, with one section per topic. The caller fills in the ID and the
-// recipient.
+// Compose returns the message to the officer, with one section for each of topics that has items, in that order. The
+// caller fills in the ID and the recipient.
 //
 // To keep the text short, a case is listed only under its most urgent topic. Findings and reminders are exempt from
 // that rule, because each is sent only once and would otherwise be lost.
-func (n *workNotification) notification(lang i18n.Lang) outbound.Notification {
+func (n *WorkNotification) Compose(lang i18n.Lang, topics []view.Topic) outbound.Notification {
 	doc := outbound.Notification{Language: lang}
 	printer := &i18n.Printer{Lang: lang}
-	printer.Line("%s", printer.Tr("Hello %s,", n.name))
+	printer.Line("%s", printer.Tr("Hello %s,", n.Name))
 
 	var summaries []string
 	listed := map[string]bool{} // keyed by case id
-	for _, topic := range OfficerTopics {
-		items := slices.DeleteFunc(slices.Clone(n.items), func(item workItem) bool { return item.Topic != topic })
+	for _, topic := range topics {
+		items := slices.DeleteFunc(slices.Clone(n.Items), func(item WorkItem) bool { return item.Topic != topic })
 		if len(items) == 0 {
 			continue
 		}
@@ -68,7 +71,7 @@ func (n *workNotification) notification(lang i18n.Lang) outbound.Notification {
 		summaries = append(summaries, n.summary(printer, items))
 
 		followsOthers := len(listed) > 0
-		var rows []workItem
+		var rows []WorkItem
 		for _, item := range items {
 			if !listed[item.Case.ID] || item.isSentOnce() {
 				rows = append(rows, item)
@@ -81,43 +84,43 @@ func (n *workNotification) notification(lang i18n.Lang) outbound.Notification {
 		}
 	}
 
-	if n.site != "" {
-		printer.Line("%s", printer.Tr("\nMy work: %s/", n.site))
-		printer.Line("%s", printer.Tr("Choose your notifications: %s/notifications", n.site))
+	if n.Site != "" {
+		printer.Line("%s", printer.Tr("\nMy work: %s/", n.Site))
+		printer.Line("%s", printer.Tr("Choose your notifications: %s/notifications", n.Site))
 	}
 	doc.Text = printer.String()
 
 	subject := i18n.Capitalise(strings.Join(summaries, "; "))
 	if len(listed) == 1 { // name the case, so that the officer need not open the message
-		subject += " (" + n.items[0].Case.Number + ")"
+		subject += " (" + n.Items[0].Case.Number + ")"
 	}
-	doc.Subject = oneLine(subject)
+	doc.Subject = OneLine(subject)
 	return doc
 }
 
-// writeItems writes the items of one section of an officer's notification. It writes at most notificationRows items,
+// writeItems writes the items of one section of an officer's notification. It writes at most NotificationRows items,
 // and summarises the rest as "and 3 cases more".
 //
 // Findings and reminders are exempt from the limit, because each is sent only once and would otherwise be lost.
-func (n *workNotification) writeItems(p *i18n.Printer, items []workItem) {
+func (n *WorkNotification) writeItems(p *i18n.Printer, items []WorkItem) {
 	rows := 0
 	for _, item := range items {
 		if !item.isSentOnce() {
 			rows++
 		}
-		if item.isSentOnce() || rows <= notificationRows {
+		if item.isSentOnce() || rows <= NotificationRows {
 			n.writeItem(p, item)
 		}
 	}
 
-	if more := rows - notificationRows; more > 0 {
+	if more := rows - NotificationRows; more > 0 {
 		p.Line("%s", p.Tr("- and %s more", p.Cases(more)))
 	}
 }
 
 // heading returns the heading for a topic's section in an officer's notification. Set isRest if earlier sections
 // have already listed some cases. The daily digest is then headed "Your other cases".
-func (n *workNotification) heading(p *i18n.Printer, topic view.Topic, isRest bool) string {
+func (n *WorkNotification) heading(p *i18n.Printer, topic view.Topic, isRest bool) string {
 	switch {
 	case topic == view.TopicReminder:
 		return p.Tr("A head has sent a reminder or asked for an explanation:")
@@ -136,26 +139,26 @@ func (n *workNotification) heading(p *i18n.Printer, topic view.Topic, isRest boo
 }
 
 // remindsOfLateness reports whether any item warns of a due date that has passed.
-func (n *workNotification) remindsOfLateness() bool {
-	return slices.ContainsFunc(n.items, func(item workItem) bool {
+func (n *WorkNotification) remindsOfLateness() bool {
+	return slices.ContainsFunc(n.Items, func(item WorkItem) bool {
 		if item.Topic != view.TopicDue {
 			return false
 		}
 		// The warning may be of the step's date, in a case whose result is already overdue.
-		urgency := item.Case.Urgency(n.calendar, n.now)
+		urgency := item.Case.Urgency(n.Calendar, n.Now)
 		isLate := urgency == view.Overdue || urgency == view.StepLate
-		return isLate || (!item.WarnsOf.IsZero() && item.WarnsOf.Before(n.now))
+		return isLate || (!item.WarnsOf.IsZero() && item.WarnsOf.Before(n.Now))
 	})
 }
 
 // summary returns a phrase for the subject line that counts the cases in items, such as "2 cases due soon". There must
 // be at least one item, and all items must have the same topic.
-func (n *workNotification) summary(p *i18n.Printer, items []workItem) string {
+func (n *WorkNotification) summary(p *i18n.Printer, items []WorkItem) string {
 	cases := map[string]bool{} // a case can have several items, such as two findings
 	counts := map[view.Urgency]int{}
 	for _, item := range items {
 		cases[item.Case.ID] = true
-		counts[item.Case.SLAStatus(n.calendar, n.now).Urgency]++
+		counts[item.Case.SLAStatus(n.Calendar, n.Now).Urgency]++
 	}
 	count := p.Cases(len(cases))
 	switch items[0].Topic {
@@ -179,24 +182,24 @@ func (n *workNotification) summary(p *i18n.Printer, items []workItem) string {
 }
 
 // writeItem writes one item of an officer's notification to p: the title and number of the case, a few indented
-// sentences about the case, and a link if n.site is set.
-func (n *workNotification) writeItem(p *i18n.Printer, item workItem) {
+// sentences about the case, and a link if n.Site is set.
+func (n *WorkNotification) writeItem(p *i18n.Printer, item WorkItem) {
 	c := item.Case
-	p.Line("- %s, %s", oneLine(c.Heading()), c.Number)
+	p.Line("- %s, %s", OneLine(c.Heading()), c.Number)
 	for _, sentence := range n.sentencesAbout(p, item) {
 		if sentence != "" {
-			p.Line("  %s.", i18n.Capitalise(strings.TrimSuffix(oneLine(sentence), ".")))
+			p.Line("  %s.", i18n.Capitalise(strings.TrimSuffix(OneLine(sentence), ".")))
 		}
 	}
 
-	if n.site != "" {
-		p.Line("  %s/cases/%s", n.site, url.PathEscape(c.Number))
+	if n.Site != "" {
+		p.Line("  %s/cases/%s", n.Site, url.PathEscape(c.Number))
 	}
 }
 
 // sentencesAbout returns the sentences that describe an item in an officer's notification: why the case is listed, what
 // has to be done, and by when. The result may contain empty strings, which the caller skips.
-func (n *workNotification) sentencesAbout(p *i18n.Printer, item workItem) []string {
+func (n *WorkNotification) sentencesAbout(p *i18n.Printer, item WorkItem) []string {
 	c := item.Case
 	sentences := []string{item.Remark, deref(item.Finding).Message}
 	isAboutLoop := slices.ContainsFunc(c.Prompts, func(prompt view.Prompt) bool { return len(prompt.Heads) > 0 })
@@ -211,7 +214,7 @@ func (n *workNotification) sentencesAbout(p *i18n.Printer, item workItem) []stri
 
 	sentences = append(sentences, n.dueSentences(p, c)...)
 	if c.Result.Promised != nil {
-		date := timetext.LongDue(n.calendar, *c.Result.Promised, n.now).In(p.Lang)
+		date := timetext.LongDue(n.Calendar, *c.Result.Promised, n.Now).In(p.Lang)
 		sentences = append(sentences, p.Tr("result promised for %s", date))
 	}
 	return sentences
@@ -222,21 +225,21 @@ func (n *workNotification) sentencesAbout(p *i18n.Printer, item workItem) []stri
 //
 // For a late case, the sentence does not say how long the delay is. Delays are measured in working time, so in the
 // morning an overnight delay would appear to be zero.
-func (n *workNotification) dueSentences(p *i18n.Printer, c *view.Case) []string {
+func (n *WorkNotification) dueSentences(p *i18n.Printer, c *view.Case) []string {
 	deadline := c.MostUrgentDue()
 	if deadline.IsZero() { // no running timer has a due date, for example in an ended case
 		return nil
 	}
 
-	date := timetext.LongDue(n.calendar, deadline, n.now).In(p.Lang)
+	date := timetext.LongDue(n.Calendar, deadline, n.Now).In(p.Lang)
 	var sentence string
-	switch c.SLAStatus(n.calendar, n.now).Urgency {
+	switch c.SLAStatus(n.Calendar, n.Now).Urgency {
 	case view.Overdue:
 		sentence = p.Tr("overdue; it was due by ") + date
 	case view.StepLate:
 		sentence = p.Tr("step late; it was due by %s", date)
 	default:
-		sentence = p.Tr("due by %s, %s", date, timetext.TimeLeft(n.calendar, deadline, n.now).In(p.Lang))
+		sentence = p.Tr("due by %s, %s", date, timetext.TimeLeft(n.Calendar, deadline, n.Now).In(p.Lang))
 	}
 
 	// A step can have a deadline while the result has none, for example while the case timer is paused.
@@ -244,26 +247,34 @@ func (n *workNotification) dueSentences(p *i18n.Printer, c *view.Case) []string 
 	if resultDue == nil || resultDue.Equal(deadline) {
 		return []string{sentence}
 	}
-	date = timetext.LongDue(n.calendar, *resultDue, n.now).In(p.Lang)
+	date = timetext.LongDue(n.Calendar, *resultDue, n.Now).In(p.Lang)
 	return []string{sentence, c.DescribeResultDue(date).In(p.Lang)}
 }
 
-// textIf returns text if cond is true, and "" otherwise.
-func textIf(cond bool, text string) string {
-	if cond {
-		return text
-	}
-	return ""
+// EndsWaitForApplicant reports whether the entry records that a case has stopped waiting for its applicant, so that an
+// officer can work on it again. For example, the applicant may have supplied documents or paid a fee.
+func EndsWaitForApplicant(e *history.Entry) bool {
+	wasWaiting := e.Before.Wait == procedure.WaitsForApplicant || e.Before.Supplied
+	leavesWait := e.Kind == journal.Moved && wasWaiting && e.Wait == ""
+	return leavesWait || e.Kind == journal.Supplied
 }
 
-// deref returns *p, or the zero value if p is nil.
-func deref[T any](p *T) (v T) {
-	if p != nil {
-		v = *p
+// ReturnRemark returns a short phrase that tells an officer why a case has come back to them, such as "sent back by
+// Lan". The entry must be the one that brought the case back. The result is the zero Text if there is no reason to
+// give.
+func ReturnRemark(c *Case, e *history.Entry) i18n.Text {
+	switch {
+	case e.Reissues:
+		return i18n.T("the result was wrong, and must be issued again")
+	case e.Route.IsDetour() && e.ByOfficer(): // other actors, such as the engine, have no name to show
+		return i18n.T("sent back by %s", c.OfficerAt(e.Actor, e.At))
+	case EndsWaitForApplicant(e):
+		return i18n.T("the case is no longer waiting for the applicant")
+	default:
+		return i18n.Text{}
 	}
-	return v
 }
 
-// oneLine makes s safe to use as a subject or a single line of a message. It replaces control characters with visible
+// OneLine makes s safe to use as a subject or a single line of a message. It replaces control characters with visible
 // symbols, and collapses each run of white space, including newlines, into one space.
-func oneLine(s string) string { return strings.Join(strings.Fields(i18n.Sanitise(s)), " ") }
+func OneLine(s string) string { return strings.Join(strings.Fields(i18n.Sanitise(s)), " ") }

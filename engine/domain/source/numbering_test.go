@@ -1,4 +1,4 @@
-package procedure_test
+package source_test
 
 import (
 	"slices"

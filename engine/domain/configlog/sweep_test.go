@@ -1,4 +1,4 @@
-package decider_test
+package configlog_test
 
 import (
 	"bytes"

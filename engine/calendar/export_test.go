@@ -1,4 +1,0 @@
-package calendar
-
-// ParseSeason lets the tests parse a season.
-var ParseSeason = parseSeason
