@@ -46,8 +46,8 @@ race() {
   local flags=(-race -timeout 90m)
   export GOTESTSUM_FORMAT=pkgname CGO_ENABLED=1
   say "go test -race"
-  # Without the tag "full", the two named tests would skip themselves, which the verdict takes for a missing program.
-  GOFLAGS=$user_flags run_tests "${flags[@]}" -skip "Allocat|^$postgres_test\$|^$browser_test\$" "${packages[@]}"
+  # Without MOTCUA_TEST_FULL, the two named tests would skip themselves, which the verdict takes for a missing program.
+  MOTCUA_TEST_FULL='' run_tests "${flags[@]}" -skip "Allocat|^$postgres_test\$|^$browser_test\$" "${packages[@]}"
   say "go test -race: PostgreSQL"
   may_skip=$postgres_test run_tests "${flags[@]}" -skip Allocat -run "^$postgres_test\$" ./adapters/postgres
 }
@@ -200,7 +200,6 @@ alerts() {
 release() {
   local out=$cache/release file program newer
   say "release"
-  GOFLAGS=$user_flags # drop the build tag that test.sh adds
   rm -rf "$out"
   MOTCUA_PLATFORMS=linux/$(go env GOARCH) cmd/motcua/release/build.sh v0.0.0-test "$out"
   tar -xf "$out"/*.tar.gz -C "$out" --strip-components 1

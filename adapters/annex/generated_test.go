@@ -133,9 +133,9 @@ func workingHours(t *testing.T, text string) float64 {
 	}
 }
 
-// seeds returns how many layouts a test tries: all of them if testenv.Full is set, and otherwise a tenth.
+// seeds returns how many layouts a test tries: all of them if testenv.Full() is set, and otherwise a tenth.
 func seeds(all uint64) uint64 {
-	if !testenv.Full {
+	if !testenv.Full() {
 		return all / 10
 	}
 	return all

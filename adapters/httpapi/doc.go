@@ -38,7 +38,7 @@
 // schemas come from the comments on types and fields, and enums come from constants. After changing either, regenerate
 // descriptions.json:
 //
-//	go test -tags full ./adapters/httpapi -run FollowTheSource -update
+//	MOTCUA_TEST_FULL=1 go test ./adapters/httpapi -run FollowTheSource -update
 //
 // The API of this package may change in any release.
 package httpapi

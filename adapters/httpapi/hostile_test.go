@@ -176,7 +176,7 @@ func TestInvalidRequestsAreRejectedWithoutEchoOrJournalEntry(t *testing.T) {
 	check(t, err)
 
 	refusals := 5000
-	if !testenv.Full {
+	if !testenv.Full() {
 		refusals = 500
 	}
 	r, refused := rand.New(rand.NewPCG(1, 2)), 0

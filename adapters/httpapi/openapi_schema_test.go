@@ -38,7 +38,7 @@ func TestOpenAPIDescriptionsFollowTheSourceComments(t *testing.T) {
 	stored, err := os.ReadFile("descriptions.json")
 	check(t, err)
 	if !bytes.Equal(stored, text.Bytes()) {
-		t.Error("descriptions.json is stale; write it anew: go test -tags full ./adapters/httpapi -run FollowTheSource -update")
+		t.Error("descriptions.json is stale; write it anew: MOTCUA_TEST_FULL=1 go test ./adapters/httpapi -run FollowTheSource -update")
 	}
 
 	// A query parameter declares its enum in a struct tag, because request validation reads the tag.
@@ -181,7 +181,7 @@ func (d apiDescription) undescribed() (diags []string) {
 func TestEveryOpenAPIElementIsDescribedInEnglish(t *testing.T) {
 	d := readDescription(t)
 	if diags := d.undescribed(); len(diags) > 0 {
-		t.Fatalf("give a field a comment and run go test -tags full ./adapters/httpapi -run FollowTheSource -update, or give a parameter a doc tag:\n%s",
+		t.Fatalf("give a field a comment and run MOTCUA_TEST_FULL=1 go test ./adapters/httpapi -run FollowTheSource -update, or give a parameter a doc tag:\n%s",
 			strings.Join(diags, "\n"))
 	}
 	d.Components.Schemas["Assignee"].Properties["back"].Description = ""

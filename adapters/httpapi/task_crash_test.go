@@ -1,5 +1,3 @@
-//go:build full
-
 package httpapi_test
 
 import (

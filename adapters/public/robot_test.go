@@ -50,7 +50,7 @@ func TestEveryOfferedProcedureReachesResultThroughPublicPages(t *testing.T) {
 	if len(offers) < 21 {
 		t.Fatalf("the catalogue has only these offers: %v", offers)
 	}
-	if !testenv.Full {
+	if !testenv.Full() {
 		offers = offers[:3]
 	}
 
@@ -73,7 +73,7 @@ func TestEveryOfferedProcedureReachesResultThroughPublicPages(t *testing.T) {
 	}
 
 	// Some procedures have no supplement, but most do.
-	if testenv.Full && supplements < len(offers) {
+	if testenv.Full() && supplements < len(offers) {
 		t.Errorf("only %d of %d cases were asked for a supplement", supplements, 2*len(offers))
 	}
 }

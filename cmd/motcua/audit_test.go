@@ -81,7 +81,7 @@ func TestAuditCommandNamesCaseWhoseJournalOrCaseRowWasAlteredOrDeleted(t *testin
 	}
 	hex := "hex(case_id) = upper(replace('" + id + "', '-', ''))"
 	entries := []int{1, 2, 3, 4}
-	if !testenv.Full {
+	if !testenv.Full() {
 		entries = []int{4}
 	}
 	for _, seq := range entries {
@@ -131,7 +131,7 @@ func TestAuditCommandNamesJournalEntryInWhichOneByteWasChanged(t *testing.T) {
 	id := d.copy()
 	original := d.query("select bytes from journal")[0]
 	stride := 13
-	if !testenv.Full {
+	if !testenv.Full() {
 		stride = 130
 	}
 	for at := 1; at <= len(original); at += stride {

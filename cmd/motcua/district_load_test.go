@@ -128,7 +128,7 @@ func TestDistrictLoadCommandGivesSameResultForAnyOrderOfFiles(t *testing.T) {
 			}
 
 			orders := permutations(files)
-			if !testenv.Full {
+			if !testenv.Full() {
 				orders = [][]string{orders[0], orders[len(orders)-1]} // one order and its reverse
 			}
 			first := loadInOrder(t, orders[0])

@@ -44,7 +44,7 @@ func TestCommandLineScriptsOnPostgresPrintSameOutputAsOnSQLite(t *testing.T) {
 func runScripts(t *testing.T, empty string) {
 	files, err := filepath.Glob("testdata/script/*.txtar")
 	must(t, err)
-	if !testenv.Full || empty != "" && os.Getenv("MOTCUA_SCRIPTS") != "all" {
+	if !testenv.Full() || empty != "" && os.Getenv("MOTCUA_SCRIPTS") != "all" {
 		files = nil
 		for _, name := range coreScripts {
 			files = append(files, "testdata/script/"+name+".txtar")

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/source"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
@@ -430,7 +431,7 @@ func (r *rollout) checkCoverage(t *testing.T, prices map[wardWeek]price) {
 }
 
 func TestRandomRolloutsReportEveryChangeOfFeeOrLegalLimit(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range testenv.Choose[uint64](1, 4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			forEachStandard(t, func(t *testing.T, p testProvince) {
 				random := rand.New(rand.NewPCG(seed, 0))

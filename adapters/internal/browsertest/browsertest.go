@@ -41,7 +41,7 @@ type Browser struct {
 }
 
 // Chromium returns the path of an installed Chromium or Chrome executable. It prefers the headless shell, which starts
-// much faster. It skips the test if no browser is installed, or if the test was built without the "full" tag.
+// much faster. It skips the test if no browser is installed, or if MOTCUA_TEST_FULL is not set.
 func Chromium(t testing.TB) string {
 	t.Helper()
 	testenv.NeedFull(t)
@@ -55,7 +55,7 @@ func Chromium(t testing.TB) string {
 }
 
 // FromNPM returns the path of a file in the named npm package, which test.sh installs in the repository's .cache
-// directory. It skips the test if the file is missing, or if the test was built without the "full" tag.
+// directory. It skips the test if the file is missing, or if MOTCUA_TEST_FULL is not set.
 func FromNPM(t testing.TB, name, file string) string {
 	t.Helper()
 	testenv.NeedFull(t)
@@ -71,7 +71,7 @@ func FromNPM(t testing.TB, name, file string) string {
 const timeout = time.Minute
 
 // Start starts a browser, which is closed when the test ends. It skips the test if Chromium or the test fonts are not
-// installed, or if the test was built without the "full" tag.
+// installed, or if MOTCUA_TEST_FULL is not set.
 func Start(t testing.TB) *Browser {
 	t.Helper()
 	return start(t)

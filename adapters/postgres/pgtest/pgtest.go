@@ -36,7 +36,7 @@ import (
 const EnvDSN = "MOTCUA_TEST_POSTGRES_DSN"
 
 // EnvEnable is the name of the environment variable that allows tests to start their own PostgreSQL server. Any
-// non-empty value allows it, and so does the build tag "full".
+// non-empty value allows it, and so does MOTCUA_TEST_FULL.
 const EnvEnable = "MOTCUA_TEST_POSTGRES"
 
 // EnvBin is the name of the environment variable that chooses a version of PostgreSQL for the servers that tests start.
@@ -66,8 +66,8 @@ func OwnCluster(t testing.TB, settings ...string) *Cluster {
 }
 
 func clusterIfAllowed(settings ...string) (*Cluster, error) {
-	if !testenv.Full && os.Getenv(EnvEnable) == "" {
-		return nil, fmt.Errorf("%w: neither -tags full nor %s is set", ErrMissing, EnvEnable)
+	if !testenv.Full() && os.Getenv(EnvEnable) == "" {
+		return nil, fmt.Errorf("%w: neither MOTCUA_TEST_FULL nor %s is set", ErrMissing, EnvEnable)
 	}
 	return NewCluster(settings...)
 }

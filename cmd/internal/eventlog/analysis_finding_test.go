@@ -103,7 +103,7 @@ func TestReanalysingOnlyEventsCitedAsEvidenceYieldsSameFinding(t *testing.T) {
 				seen[f.Indicator] = true
 			}
 		})
-		if len(seen) < least && testenv.Full { // a short run draws too few cases for this check
+		if len(seen) < least && testenv.Full() { // a short run draws too few cases for this check
 			t.Errorf("of %s, only %v were found", name, seen)
 		}
 	}

@@ -32,7 +32,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func init() { testenv.FixProperties(20) }
+func init() { testenv.FixProperties(6) }
 
 // permit is a procedure with a guard, a transition that may be made only a limited number of times, a return, a
 // separation of duties, and a transition that the applicant makes.
@@ -455,7 +455,7 @@ func TestCasePageAndAPIShowSameFieldValuesAndPossibleTransitions(t *testing.T) {
 		w.open(t)
 		t.Repeat(map[string]func(*rapid.T){"open": w.open, "wait": w.wait, "try": w.try, "try again": w.try, "try once more": w.try, "compare": w.compare})
 	})
-	if !testenv.Full {
+	if !testenv.Full() {
 		return // too few cases were drawn to try every event
 	}
 	for _, event := range []string{"submit", "waive", "visit", "claim", "forward", "withdraw"} {

@@ -14,7 +14,7 @@
 //
 // # Running it
 //
-// A plain go test plays a fixed set of seeds, and -tags full adds the scripts in testdata/regression. ./test.sh sim
+// A plain go test plays a fixed set of seeds, and MOTCUA_TEST_FULL adds the scripts in testdata/regression. ./test.sh sim
 // plays new seeds for an hour. These environment variables control [TestSimulation]:
 //
 //	MOTCUA_SIM_TIME=10m                   plays new seeds for this long

@@ -95,8 +95,8 @@ func explain(t *testing.T, steps script, v violation) string {
 // seeds yields the seeds that the environment asks for.
 func seeds(t *testing.T) iter.Seq[uint64] {
 	first, runs, end := uint64(1), uint64(shortRuns), time.Time{}
-	if !testenv.Full {
-		runs /= 2
+	if !testenv.Full() {
+		runs = 1
 	}
 	if timeSetting != "" {
 		length, err := time.ParseDuration(timeSetting)

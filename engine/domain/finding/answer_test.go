@@ -74,7 +74,7 @@ func TestAnswerAttachesToFindingWithoutChangingIt(t *testing.T) {
 			}
 		}
 	})
-	if (answered < 10 || later < 5) && testenv.Full { // the everyday run draws too few cases to demand this
+	if (answered < 10 || later < 5) && testenv.Full() { // the everyday run draws too few cases to demand this
 		t.Errorf("%d answers, %d looked at later", answered, later)
 	}
 }

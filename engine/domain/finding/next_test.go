@@ -72,7 +72,7 @@ func TestFindingsDoNotChangeBeforeNextCheckTime(t *testing.T) {
 			now = next
 		}
 	})
-	if testenv.Full && (changes["idle"] == 0 || changes["overdue"] == 0) { // the everyday run draws too few cases
+	if testenv.Full() && (changes["idle"] == 0 || changes["overdue"] == 0) { // the everyday run draws too few cases
 		t.Errorf("time alone caused only %v", changes)
 	}
 }

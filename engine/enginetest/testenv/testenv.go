@@ -1,7 +1,7 @@
 // Package testenv provides helpers for motcua's own tests. They skip slow tests, find programs and files on the
 // machine, and wait with a timeout. The package is public only because tests in every top-level folder use it.
 //
-// By default, "go test ./..." runs the tests that need nothing but Go. The build tag "full", which "./test.sh all"
+// By default, "go test ./..." runs the tests that need nothing but Go. MOTCUA_TEST_FULL=1, which "./test.sh all"
 // sets, adds the tests that need a server, a browser, another program or a long time.
 //
 // The API of this package may change in any release.
@@ -18,17 +18,28 @@ import (
 	"testing"
 )
 
-// NeedFull skips the test unless it was built with the build tag "full". Call it in tests that are slow or need more
-// than Go.
+// Full reports whether the environment variable MOTCUA_TEST_FULL is set. Without it, slow tests are skipped or check
+// only a sample of their inputs.
+func Full() bool { return os.Getenv("MOTCUA_TEST_FULL") != "" }
+
+// Choose returns full in a [Full] run, and otherwise standard. Use it for the number or the list of a slow test's cases.
+func Choose[T any](standard, full T) T {
+	if Full() {
+		return full
+	}
+	return standard
+}
+
+// NeedFull skips the test unless the run is [Full]. Call it in tests that are slow or need more than Go.
 func NeedFull(t testing.TB) {
 	t.Helper()
-	if !Full {
-		t.Skip("runs only with -tags full, as in ./test.sh all")
+	if !Full() {
+		t.Skip("runs only with MOTCUA_TEST_FULL=1, as in ./test.sh all")
 	}
 }
 
 // Program returns the path of an external program that the test needs. It skips the test if the program is not on the
-// PATH, or if the test was built without the build tag "full".
+// PATH, or if the run is not [Full].
 func Program(t testing.TB, name string) string {
 	t.Helper()
 	NeedFull(t)
@@ -97,17 +108,14 @@ func ClearSettings() {
 }
 
 // FixProperties makes a package's property-based tests deterministic, by fixing the seed of pgregory.net/rapid. The
-// cases parameter is the number of random inputs to try for each property. With the build tag "full", that number is
-// always 40. Call FixProperties from init. It panics if the test binary does not import rapid.
+// cases parameter is the number of random inputs to try for each property. In a [Full] run, that number is always 40.
+// Call FixProperties from init. It panics if the test binary does not import rapid.
 //
 // The flags and environment variables of rapid take precedence. For example, RAPID_SEED=0 chooses a new seed on every
 // run.
 func FixProperties(cases int) {
-	if Full {
-		cases = 40
-	}
 	setDefault("rapid.seed", "RAPID_SEED", 1)
-	setDefault("rapid.checks", "RAPID_CHECKS", cases)
+	setDefault("rapid.checks", "RAPID_CHECKS", Choose(cases, 40))
 }
 
 // setDefault sets a command-line flag of the test binary. It does nothing if the named environment variable is set, so

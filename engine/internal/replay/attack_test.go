@@ -382,10 +382,10 @@ var attacks = []attack{
 	}},
 }
 
-// sampled concatenates lists. Without the build tag "full", it takes only the first element of each list, and every
+// sampled concatenates lists. Without MOTCUA_TEST_FULL, it takes only the first element of each list, and every
 // seventh after it.
 func sampled[T any](lists ...[]T) (sample []T) {
-	if testenv.Full {
+	if testenv.Full() {
 		return slices.Concat(lists...)
 	}
 

@@ -708,7 +708,7 @@ func TestAuditNamesTheCaseAndEntryOfEachFault(t *testing.T) {
 	}
 }
 
-// The first and the last call of each method of the source fail in turn, or every call with the build tag "full".
+// The first and the last call of each method of the source fail in turn, or every call with MOTCUA_TEST_FULL.
 func TestAuditNeverPassesIfItCannotReadTheStore(t *testing.T) {
 	w := newVariedWard(t)
 	var reads []string
@@ -724,7 +724,7 @@ func TestAuditNeverPassesIfItCannotReadTheStore(t *testing.T) {
 	errOutage := errors.New("the database is down")
 	for i, method := range reads {
 		isFirstOrLast := slices.Index(reads, method) == i || !slices.Contains(reads[i+1:], method)
-		if !isFirstOrLast && !testenv.Full {
+		if !isFirstOrLast && !testenv.Full() {
 			continue
 		}
 		// The method keeps failing, because an audit reads a damaged batch again in smaller parts.

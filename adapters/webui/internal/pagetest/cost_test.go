@@ -132,7 +132,7 @@ var pageQueries = map[string][]string{
 }
 
 // Law 9: no GET route of the API or the web UI calls the store once for each case that it shows or counts. Unless
-// testenv.Full is set, each route is requested only with its first query, and only at the last stage.
+// testenv.Full() is set, each route is requested only with its first query, and only at the last stage.
 func TestStoreCallsPerPageDoNotGrowWithCaseCount(t *testing.T) { synctest.Test(t, compareFewAndMany) }
 
 func compareFewAndMany(t *testing.T) {
@@ -151,7 +151,7 @@ func compareFewAndMany(t *testing.T) {
 	for i, stage := range stages {
 		stage.reach(few)
 		stage.reach(many)
-		if !testenv.Full && i < len(stages)-1 {
+		if !testenv.Full() && i < len(stages)-1 {
 			continue
 		}
 
@@ -214,9 +214,9 @@ func queriesOf(route string, tables ...map[string][]string) []string {
 	return []string{""}
 }
 
-// firstUnlessFull returns all items if testenv.Full is set, and otherwise only the first.
+// firstUnlessFull returns all items if testenv.Full() is set, and otherwise only the first.
 func firstUnlessFull[T any](items []T) []T {
-	if !testenv.Full {
+	if !testenv.Full() {
 		return items[:1]
 	}
 	return items

@@ -180,7 +180,7 @@ func TestEveryRouteLimitsClerkToCasesTheirDeskReceivedForAnotherWard(t *testing.
 		return diags
 	}
 	for user, isDesk := range map[string]bool{"near:an": true, "near:chi": false, "far:an": false} {
-		if !testenv.Full && !isDesk {
+		if !testenv.Full() && !isDesk {
 			continue
 		}
 		for _, diag := range walk(user, isDesk, routesForTakenIn) {

@@ -329,7 +329,7 @@ func TestAnnexImportRejectsInvalidWorksheetWithoutLosingEarlierAnswers(t *testin
 	forged := []string{"kind.9999", "step", "cell.8.999999999", "x", "cell.8.-1", "x", "edit", "9999", "add", "-", "part", "x"}
 	p.expect(p.pressAnnex("an", page, forged...), http.StatusOK, "2 thủ tục đã sẵn sàng")
 	rows := 16
-	if !testenv.Full {
+	if !testenv.Full() {
 		rows = 1
 	}
 	for row := range rows {

@@ -35,7 +35,7 @@ import (
 func TestEveryProcedureReachesItsResultThroughThePages(t *testing.T) {
 	w := newWalker(t)
 	walked := w.definitions
-	if !testenv.Full {
+	if !testenv.Full() {
 		// Those with a detour have children, and so use the most kinds of pages.
 		walked = slices.DeleteFunc(slices.Clone(walked), func(d *procedure.Definition) bool { return detours[d.Name] == "" })
 	}

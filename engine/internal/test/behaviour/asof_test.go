@@ -201,7 +201,7 @@ func TestQueriesShowEffectsOfUnprocessedTimeoutsWithoutWritingToDatabase(t *test
 func TestConcurrentQueriesDoNotChangeCommandOutcomes(t *testing.T) {
 	t.Parallel()
 	cases, questions := 250, int64(1000)
-	if !testenv.Full {
+	if !testenv.Full() {
 		cases, questions = 25, 100
 	}
 	quiet, asked := VirtualCity(t), VirtualCity(t)

@@ -567,7 +567,7 @@ func dump(b *strings.Builder, path string, v reflect.Value) {
 }
 
 // probe calls each question that passes the filter keep on each client, and returns the replies. A question about a
-// case is called once for each of refs. Without the build tag "full", each question goes to only a third of the clients
+// case is called once for each of refs. Without MOTCUA_TEST_FULL, each question goes to only a third of the clients
 // from [probed.copies].
 func (p *probed) probe(clients map[string]*engine.Client, refs []string, keep func(*question) bool) (replies []reply) {
 	names := slices.Sorted(maps.Keys(clients))
@@ -578,7 +578,7 @@ func (p *probed) probe(clients map[string]*engine.Client, refs []string, keep fu
 			asked = []string{""}
 		}
 		for j, name := range names {
-			if !testenv.Full && areCopies && (i+j)%3 != 0 {
+			if !testenv.Full() && areCopies && (i+j)%3 != 0 {
 				continue
 			}
 			for _, ref := range asked {
@@ -703,7 +703,7 @@ func TestCallerWithoutPostIsDeniedEveryOperation(t *testing.T) {
 func TestOfficerOfAnotherWardLearnsNothingAboutCasesOrStaff(t *testing.T) {
 	t.Parallel()
 	outsiders := [][2]string{{"other", "an"}, {"other", "em"}, {"other", "gam"}, {"province", "khoa"}}
-	if !testenv.Full {
+	if !testenv.Full() {
 		outsiders = outsiders[:1]
 	}
 	for _, who := range outsiders {

@@ -54,7 +54,7 @@ var anyReason = map[string]any{engine.KeyReason: "because"}
 func TestConfidentialCaseAppearsNonexistentToOfficersWithoutAccess(t *testing.T) {
 	t.Parallel()
 	outsiders := []string{"binh", "son", "lan", "hoa"}
-	if !testenv.Full {
+	if !testenv.Full() {
 		outsiders = outsiders[:1]
 	}
 	for _, officer := range outsiders {
@@ -333,7 +333,7 @@ var isLogPosition = regexp.MustCompile(`^document\S*\.(Positions?|UpTo|Fingerpri
 func TestUnauthorisedOfficersGetSameResponsesWhetherOrNotConfidentialCasesExist(t *testing.T) {
 	t.Parallel()
 	outsiders := []string{"binh", "son", "gam", "moi", "hoa"}
-	if !testenv.Full {
+	if !testenv.Full() {
 		outsiders = outsiders[:1]
 	}
 	for _, officer := range outsiders {

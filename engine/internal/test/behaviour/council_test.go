@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/store"
@@ -258,9 +259,9 @@ func TestACaseCostsAsManyStoreCallsWith168WardsAsWith3(t *testing.T) {
 	}
 
 	synctest.Test(t, func(t *testing.T) {
-		few, many := callsWith(t, 3), callsWith(t, 168)
+		few, many := callsWith(t, 3), callsWith(t, testenv.Choose(24, 168))
 		if !slices.Equal(few, many) {
-			t.Errorf("the calls are %q with 3 wards, and %q with 168", few, many)
+			t.Errorf("the calls are %q with 3 wards, and %q with many", few, many)
 		}
 	})
 }

@@ -166,8 +166,8 @@ func TestADamagedJournalHidesOnlyItsOwnCase(t *testing.T) {
 	for kind := range damages {
 		for _, isSummarised := range []bool{false, true} {
 			for _, isRestarted := range []bool{false, true} {
-				if !testenv.Full && (!isSummarised || !isRestarted) {
-					continue // without the build tag "full", each damage is tried only once
+				if !testenv.Full() && (!isSummarised || !isRestarted) {
+					continue // without MOTCUA_TEST_FULL, each damage is tried only once
 				}
 				name := fmt.Sprintf("%s/summarised=%v/restarted=%v", kind, isSummarised, isRestarted)
 				t.Run(name, func(t *testing.T) { testDamagedJournal(t, kind, isSummarised, isRestarted) })
@@ -407,7 +407,7 @@ func TestABackupCopiesADamagedCase(t *testing.T) {
 	statements["lost row"] = `DELETE FROM cases WHERE case_id = ?1 AND seq >= ?2`
 
 	for kind, statement := range statements {
-		for i := range 4 {
+		for _, i := range testenv.Choose([]int{0, 3}, []int{0, 1, 2, 3}) {
 			t.Run(fmt.Sprint(kind, "/position ", i+1), func(t *testing.T) {
 				ctx := t.Context()
 				c := newDamageCity(t, "")

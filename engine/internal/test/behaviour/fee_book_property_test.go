@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -169,7 +170,7 @@ func (m monthOfFees) unconfirmedChange(earlier monthOfFees, today int) (fault st
 
 func TestDaysOfFeesAddUpToMonthAndNoPastDayChangesWithoutAConfirmedLine(t *testing.T) {
 	changes := 0
-	for seed := range uint64(12) {
+	for seed := range testenv.Choose[uint64](4, 12) {
 		w := &till{copyDesk: newCopyDesk(t), Rand: rand.New(rand.NewPCG(seed, 0))}
 		var earlier monthOfFees
 		for w.day = 2; w.day <= 6; w.day++ {
@@ -190,7 +191,7 @@ func TestDaysOfFeesAddUpToMonthAndNoPastDayChangesWithoutAConfirmedLine(t *testi
 		}
 		w.CheckAudit()
 	}
-	if changes < 30 {
+	if changes < testenv.Choose(10, 30) {
 		t.Errorf("past days changed only %d times, which proves too little", changes)
 	}
 }

@@ -381,7 +381,7 @@ func TestAuditPassesWhicheverWriteOfChangeToDistrictFails(t *testing.T) {
 			counts := map[string]int{}
 			for _, call := range calls {
 				counts[call]++
-				if slices.Contains(writes, call) {
+				if slices.Contains(writes, call) && (testenv.Full() || counts[call] == 1) {
 					fault := storetest.Fault{Op: call, Call: counts[call], Persistent: true}
 					t.Run(fmt.Sprintf("%s, %s %d", name, call, fault.Call), func(t *testing.T) { attempt(t, fault) })
 				}

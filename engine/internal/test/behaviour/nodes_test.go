@@ -336,7 +336,7 @@ func TestNodeTimestampsCasesAndFiresTimersByStoreClockNotLocalClock(t *testing.T
 		if want := time.Now().Add(-1500 * time.Millisecond); v.At.After(want.Add(time.Microsecond)) || v.At.Before(want.Add(-time.Millisecond)) {
 			t.Errorf("opened at %s, the store's clock says %s", v.At, want)
 		}
-		if !testenv.Full {
+		if !testenv.Full() {
 			time.Sleep(time.Until(v.StepTimer.Due) - time.Minute) // spares the node a day of polling
 		}
 		defer StartRun(t, node(t, r))()

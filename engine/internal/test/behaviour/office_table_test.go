@@ -76,10 +76,10 @@ steps:
   seal: {owner: clerk, within: "0,5 ngày", duty: Đóng dấu}
 `
 
-// inventedTables returns [orchardTable] and, with the build tag "full", [ferryTable].
+// inventedTables returns [orchardTable] and, with MOTCUA_TEST_FULL, [ferryTable].
 func inventedTables() []tableRun {
 	tables := []tableRun{{name: "orchard", level: "commune", table: orchardTable}}
-	if testenv.Full {
+	if testenv.Full() {
 		tables = append(tables, tableRun{name: "ferry", level: "province", table: ferryTable})
 	}
 	return tables

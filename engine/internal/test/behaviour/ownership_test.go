@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -17,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/internal/apicall"
 	"github.com/motcua/motcua/engine/internal/runtime/txn"
 	"github.com/motcua/motcua/engine/internal/storage/record"
@@ -194,7 +196,7 @@ func (c *inspection) inputsOf(event string) []map[string]any {
 
 func TestNoBuiltinCommandOnChildCaseChangesParentsOwnData(t *testing.T) {
 	accepted := map[string]bool{}
-	for _, name := range []string{"written", "view", "inspect"} {
+	for _, name := range testenv.Choose([]string{"inspect"}, []string{"written", "view", "inspect"}) {
 		for _, isAnswered := range []bool{false, true} {
 			c := newInspection(t)
 			Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
@@ -218,8 +220,9 @@ func TestNoBuiltinCommandOnChildCaseChangesParentsOwnData(t *testing.T) {
 						}
 					}
 
-					if diff := cmp.Diff(want, c.belongings(name)); diff != "" {
-						t.Fatalf("%s by %s in the request %s, answered: %t (-before +after):\n%s", event, officer, name, isAnswered, diff)
+					if got := c.belongings(name); !reflect.DeepEqual(want, got) {
+						t.Fatalf("%s by %s in the request %s, answered: %t (-before +after):\n%s",
+							event, officer, name, isAnswered, cmp.Diff(want, got))
 					}
 				}
 			}

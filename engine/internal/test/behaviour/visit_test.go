@@ -137,8 +137,8 @@ func TestStoredFindingsAreUpToDateWhenCheckedEvery15Minutes(t *testing.T) {
 				case quarter == 8*24*4:
 					c.Load(Replaced(Ward, "units:", PowerCut))
 					continue // a configuration record takes effect only after its timestamp
-				case !testenv.Full && quarter%4 != 0:
-					continue // without the build tag "full", check only once an hour while the cases wait
+				case !testenv.Full() && quarter%4 != 0:
+					continue // without MOTCUA_TEST_FULL, check only once an hour while the cases wait
 				}
 
 				Must(t, workerOf(c, other, quarter).RunOnce(t.Context()))

@@ -2,7 +2,7 @@
 // nodes are killed, paused and given wrong clocks, the server crashes, connections are
 // cut and leases run out. It has only tests.
 //
-//	go test -tags full ./engine/internal/test/chaos                              # one storm of half a minute
+//	MOTCUA_TEST_FULL=1 go test ./engine/internal/test/chaos                              # one storm of half a minute
 //	MOTCUA_NODES_TIME=1h … go test -timeout 2h -run TestNodesKeep …         # storm after storm
 //	MOTCUA_NODES_SEED=17 … go test -run TestNodesKeep …                     # the storm of that seed again
 //

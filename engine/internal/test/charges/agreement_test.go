@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/decider"
 	"github.com/motcua/motcua/engine/domain/sla"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/internal/apicall"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/internal/test/testcity"
@@ -40,7 +41,7 @@ var tightLicence = edited(licence,
 // Each walk is a random history with many corrections, closures and migrations. MOTCUA_NEW_WALKS=N runs N walks with
 // new seeds. To repeat one of those, add its seed to the list.
 func TestJournalReadersAgreeOnWalksOfRandomCommands(t *testing.T) {
-	first, walks := 0, 20
+	first, walks := 0, testenv.Choose(4, 20)
 	if asked := os.Getenv("MOTCUA_NEW_WALKS"); asked != "" {
 		first, walks = rand.IntN(1e9), must(strconv.Atoi(asked))
 	}

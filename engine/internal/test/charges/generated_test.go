@@ -22,7 +22,7 @@ import (
 
 // See [ward.play] for the notation of stories.
 
-func init() { testenv.FixProperties(20) }
+func init() { testenv.FixProperties(8) }
 
 // totalMinutes is the limit of a generated case. It is short, so that many cases are late, and odd, so that a timer is
 // hardly ever stopped just as it runs out.

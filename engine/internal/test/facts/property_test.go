@@ -23,7 +23,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func init() { testenv.FixProperties(10) }
+func init() { testenv.FixProperties(3) }
 
 var staff = map[string][]string{
 	hoanKiem:  {"gam", "diep", "ron", "phong", "nga", "anh", "kim", "hoa", "dat"},

@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/report"
@@ -35,9 +36,10 @@ func TestAllocationsGrowNoFasterThanTheJournal(t *testing.T) {
 	// In these kinds the case stays on one task. A decision reads all the task's visits, and an audit repeats every
 	// decision, so the audit is known to be quadratic; see "Limits" in the guide to cases.
 	oneTask := []string{"supplements", "forwards", "assignments"}
-	for _, kind := range append([]string{
+	all := append([]string{
 		"notes", "returns", "requests", "repeats", "corrections", "payments", "refunds", "undos", "suspensions",
-	}, oneTask...) {
+	}, oneTask...)
+	for _, kind := range testenv.Choose([]string{"returns", "corrections", "assignments"}, all) {
 		t.Run(kind, func(t *testing.T) {
 			w := newWard(t)
 			w.grow(runs[kind], short)

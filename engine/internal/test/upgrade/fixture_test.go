@@ -154,7 +154,7 @@ func TestMain(m *testing.M) {
 }
 
 // fresh returns the folder of a fixture that today's code has written. The tests share it, because writing it takes
-// seconds. Without the build tag "full", fresh skips the test, so that only the frozen fixtures are tested.
+// seconds. Without MOTCUA_TEST_FULL, fresh skips the test, so that only the frozen fixtures are tested.
 func fresh(t *testing.T, b backend) string {
 	testenv.NeedFull(t)
 

@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/source"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/storage/kv"
@@ -36,8 +37,12 @@ const webhookURL = "https://portal.example/motcua"
 var scheduledDay = time.Date(2026, 11, 11, 17, 0, 0, 0, time.UTC)
 
 // TestReleasedFixturesUpgradeReplayAndKeepWorking migrates each fixture, replays it against its checkpoints, reads all
-// that it holds, and then carries on its work. The steps share one database and run in order.
+// that it holds, and then carries on its work. The steps share one database and run in order. The standard run carries
+// on only the work of the oldest and the latest release.
 func TestReleasedFixturesUpgradeReplayAndKeepWorking(t *testing.T) {
+	all := releases(t)
+	oldest, latest := all[0], all[len(all)-1]
+
 	forEachFixture(t, func(t *testing.T, f fixture) {
 		s := f.migrate(t, f.address)
 		must(t, f.replayUnchanged(t, s))
@@ -72,6 +77,9 @@ func TestReleasedFixturesUpgradeReplayAndKeepWorking(t *testing.T) {
 			t.Run("leave and webhooks", in.checkLeaveAndWebhooks)
 		}
 
+		if !testenv.Full() && f.release != oldest && f.release != latest {
+			return
+		}
 		t.Run("moves", in.moveOpenCases)
 		t.Run("login hashes", in.checkLoginHashes)
 		t.Run("digests", in.checkDigests)

@@ -1,7 +1,0 @@
-//go:build full
-
-package testenv
-
-// Full reports whether the tests were built with the build tag "full". Without that tag, slow tests are skipped or
-// check only a sample of their inputs.
-const Full = true
