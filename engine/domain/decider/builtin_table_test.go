@@ -23,7 +23,8 @@ var otherEvents = []string{
 	"EventParentSuspended", "EventParentResumed", "EventParentExtended", "EventFlag",
 }
 
-// eventsInSource returns the names of the package's event constants, and the names that builtin.go mentions.
+// eventsInSource returns the names of the package's event constants, and the names that the tables mention: builtin.go,
+// and journal.Corrections, from which it takes the corrections.
 func eventsInSource(t *testing.T) (constants []string, inTable map[string]bool) {
 	t.Helper()
 	names, err := filepath.Glob("../journal/*.go")
@@ -37,7 +38,7 @@ func eventsInSource(t *testing.T) (constants []string, inTable map[string]bool) 
 			t.Fatal(err)
 		}
 		ast.Inspect(file, func(n ast.Node) bool {
-			if id, ok := n.(*ast.Ident); ok && name == "builtin.go" {
+			if id, ok := n.(*ast.Ident); ok && (name == "builtin.go" || filepath.Base(name) == "correction.go") {
 				inTable[id.Name] = true
 			}
 			if spec, ok := n.(*ast.ValueSpec); ok && strings.HasPrefix(spec.Names[0].Name, "Event") {
@@ -68,7 +69,7 @@ func flawOf(b builtin) string {
 	switch {
 	case journal.IsCorrection(b.event) != (b.group == correcting), journal.ManagesRequest(b.event) != (b.group == requesting):
 		return "is in the wrong group"
-	case journal.AsksForCorrection(b.event) != (ruleOf(b.event).take != nil):
+	case journal.AsksForCorrection(b.event) != (ruleOf(b.event).take != nil && ruleOf(b.event).check != nil):
 		return "disagrees with the rules for corrections"
 	case journal.BuiltinTitle(b.event).VI == journal.BuiltinTitle(b.event).EN:
 		return "has no title in two languages"

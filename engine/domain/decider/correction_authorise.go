@@ -16,11 +16,16 @@ import (
 // authoriseCorrection returns a refusal unless the actor may request the correction in d.cmd. The string result is the
 // officer for whom the actor substitutes, or "" if the actor acts for themselves.
 func (d *env) authoriseCorrection(now time.Time) (string, error) {
-	rule := ruleOf(d.cmd.Event)
-	mayAsk := func(person string) bool { return journal.IsOfficer(person) && rule.mayAsk(d, person) }
-	why := textMayNotCorrect
-	if d.cmd.Event == journal.EventReceivedEarlier && len(d.c.Fold.Supplies) == 0 { // see mayCorrectReceipt
-		why = textNotReceiver
+	by := journal.CorrectionOf(d.cmd.Event).By
+	// The assignee may have received documents that the applicant brought later, and so may correct their receipt.
+	hasLaterReceipt := journal.HasEffect(d.cmd.Event, journal.MovesReceipt) && len(d.c.Fold.Supplies) > 0
+	isNear, why := d.received, textNotReceiver
+	if slices.Contains(by, procedure.ByAssignee) || hasLaterReceipt {
+		isNear, why = d.receivedOrHolds, textMayNotCorrect
+	}
+	mayAsk := func(person string) bool {
+		isMaker := slices.Contains(by, journal.ByMaker) && person == d.c.Fold.Ending.Actor && d.view.IsServing(person)
+		return journal.IsOfficer(person) && (isMaker || isNear(person))
 	}
 	if d.cmd.Event == journal.EventVoid && d.isAssignersTask() {
 		mayAsk, why = d.received, textAssignerVoids

@@ -130,15 +130,6 @@ func (d *env) isSupplementAfterLapse(now time.Time) bool {
 	return isSupplement && !d.cmd.Stated.After(deadline) && !now.After(d.lastTimeToReopen(now))
 }
 
-// mayReopen reports whether officer may ask to reopen the ended case. The officer who ended the case may, if still on
-// the staff, and so may anybody who can ask to correct its values.
-func (d *env) mayReopen(officer string) bool {
-	if officer == d.c.Fold.Ending.Actor && d.view.IsServing(officer) {
-		return true
-	}
-	return d.receivedOrHolds(officer)
-}
-
 // reopen restores an ended case to how it was just before it ended, by filling in and emitting the journal entry e. It
 // then fires the timers that have fallen due since.
 //

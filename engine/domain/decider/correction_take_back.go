@@ -253,7 +253,7 @@ func (d *decider) revokeRequest(e *journal.Entry) error {
 func (d *decider) takeBackForm(o *Option, refused error, now time.Time) error {
 	if d.revokesRequest(now) {
 		o.Title = titleRevoke
-		o.By = []string{ByMaker, ByLeader}
+		o.By = []string{journal.ByMaker, ByLeader}
 		o.Needs = []procedure.Need{{Name: procedure.NeedReason}}
 		d.addNeedFields(o, now)
 	}

@@ -25,6 +25,11 @@ type PassedCorrection struct {
 	Documents []journal.Document
 }
 
+// Command returns the command that delivers p.
+func (p *PassedCorrection) Command() *Command {
+	return &Command{Event: journal.EventCorrect, Passed: p}
+}
+
 // PassOn returns the messages that pass a correction on to the parent and children of case c. e is a Corrected entry of
 // c, and m is the procedure of c.
 //

@@ -21,7 +21,7 @@ type Option struct {
 	// Title is the event's display name.
 	Title i18n.Text
 	// By lists who may take the action: role names, "holder" (the assignee), "applicant" or "parent". Built-in events
-	// also use ByHead, ByLeader, ByOfficer, ByMaker, ByReader, ByAuditor, ByReceiver and ByRespondent.
+	// also use ByHead, ByLeader, ByOfficer, ByReader, ByAuditor, ByRespondent, journal.ByMaker and journal.ByReceiver.
 	By []string
 	// Needs lists the inputs that the command takes, such as fields and documents.
 	Needs []procedure.Need
@@ -62,15 +62,12 @@ func (o *Option) IsBuiltin() bool { return o.Transition == nil && builtinByEvent
 const (
 	ByHead    = "head"    // the head of the unit to which the case is assigned
 	ByOfficer = "officer" // any officer who has one of the procedure's roles
-	ByMaker   = "maker"   // the person who made the last transition
 	ByLeader  = "leader"  // the head of any unit that has had the case, or of a unit above such a unit
 	// ByReader is a person who has access to a confidential case. An auditor may act instead if everyone with access
 	// has left or, while the case is open, is on leave.
 	ByReader = "reader"
 	// ByAuditor is an auditor who neither has access to a confidential case nor is excluded from it.
 	ByAuditor = "auditor"
-	// ByReceiver is an officer of the unit that received the case.
-	ByReceiver = "receiver"
 	// ByRespondent is a person who may respond to a finding: an officer named in the finding, the head of a unit named
 	// in it, or anyone who was asked for an explanation.
 	ByRespondent = "respondent"
@@ -148,7 +145,7 @@ func appendBuiltins(
 	if obstacleToTransfer(m, org, c).IsZero() {
 		add(journal.EventTransfer)
 		if m.IsInternal() { // see authoriseTransfer
-			list[len(list)-1].By = []string{ByReceiver}
+			list[len(list)-1].By = []string{journal.ByReceiver}
 		}
 	}
 	add(journal.EventNote)

@@ -261,6 +261,12 @@ func (d *decider) startsOnArrival(timer *procedure.Timer, first *procedure.State
 	return starts
 }
 
+// ReturnTransfer returns the command that undoes a transfer which the receiving district has refused. transfer
+// identifies the [journal.Transferred] entry.
+func ReturnTransfer(transfer Sender) *Command {
+	return &Command{Event: journal.EventReopen, Sender: transfer}
+}
+
 // undoTransfer reopens a transferred case after the receiving district refused to open the new case. The timers
 // continue as if the case had never left. It does nothing if that transfer has already been undone, so the command can
 // safely be repeated.

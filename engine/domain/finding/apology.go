@@ -80,9 +80,10 @@ func (missingApology) findRepeated(s *search, e *history.Entry, promise *sla.Cha
 		return
 	}
 
-	isCorrectedToNoLater := e.Kind == journal.Corrected && !promise.Promised.After(timer.Promised)
+	isCorrection := e.HasEffect(journal.ChangesExtension)
+	isCorrectedToNoLater := isCorrection && !promise.Promised.After(timer.Promised)
 	// A same-day case that needs verification gets a longer limit, and the letter that announces it admits no delay.
-	isOtherLetter := timer.Limit.Unit == calendar.SameDay && e.Kind != journal.Corrected && e.Event != previous.Event
+	isOtherLetter := timer.Limit.Unit == calendar.SameDay && !isCorrection && e.Event != previous.Event
 	if isCorrectedToNoLater || isOtherLetter || history.MendsTypo(e.DayCalendar, e.Entry, previous.Entry) {
 		return
 	}

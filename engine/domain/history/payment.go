@@ -145,16 +145,16 @@ func (h *History) notePayments(e *journal.Entry) {
 	ledger.total = h.Case.TotalPaid()
 
 	switch {
-	case e.Kind == journal.Reopened, e.Kind == journal.TakenBack:
+	case e.HasEffect(journal.OpensAgain), e.Kind == journal.TakenBack:
 		ledger.undo(e, increase)
-	case e.Kind == journal.Voided:
+	case e.HasEffect(journal.CancelsCase):
 		ledger.void(e)
-	case e.Kind == journal.ReceivedEarlier, e.Kind == journal.ReadyEarlier, e.Kind == journal.Corrected && !e.RecordsFee():
+	case e.HasEffect(journal.MovesReceipt | journal.MovesResult), e.HasEffect(journal.ReplacesValues) && !e.RecordsFee():
 		h.datePayments(e)
 	case !e.RecordsFee():
 	case increase < 0:
 		ledger.reduce(e, -increase, 0)
-	case increase > 0 && e.Kind == journal.Corrected:
+	case increase > 0 && e.HasEffect(journal.ReplacesValues):
 		h.addCorrectedPayment(e, increase)
 	case increase > 0:
 		ledger.list = append(ledger.list, newPayment(e, increase))

@@ -52,17 +52,17 @@ func (ca *caseAudit) paymentAct(payment *history.Payment, change *history.Paymen
 
 	var action i18n.Text
 	what := i18n.T("%s left the total of %s", casefile.AmountText(amount, zone), day)
-	switch kind := change.Entry.Kind; {
-	case kind == journal.Voided, change.IsMove() && cal.DateOf(change.From) == cal.DateOf(change.To):
+	switch entry := change.Entry; {
+	case entry.HasEffect(journal.CancelsCase), change.IsMove() && cal.DateOf(change.From) == cal.DateOf(change.To):
 		return act{}, false
 	case change.IsMove():
 		amount = payment.Recorded
 		action = i18n.T("entered a payment that counts on another day")
 		what = i18n.T("%s moves from %s to %s",
 			casefile.AmountText(amount, zone), zone.Format(change.From, "{date}"), zone.Format(change.To, "{date}"))
-	case kind == journal.Reopened:
+	case entry.HasEffect(journal.OpensAgain):
 		action = i18n.T("reopened a case, and undid its payment")
-	case kind == journal.TakenBack:
+	case entry.Kind == journal.TakenBack:
 		action = i18n.T("took back an action that had recorded a payment")
 	default:
 		action = i18n.T("lowered the amount of a payment")

@@ -54,12 +54,13 @@ func (ca *caseAudit) unconfirmedReceiptActs() []act {
 	var acts []act
 	for i := range ca.entries {
 		request := &ca.entries[i]
-		if request.Kind != journal.CorrectionRequested || request.Correction.Event != journal.EventReceivedEarlier {
+		isRequest := request.Kind == journal.CorrectionRequested
+		if !isRequest || !journal.HasEffect(request.Correction.Event, journal.MovesReceipt) {
 			continue
 		}
 		stated := request.Correction.Stated
 		confirms := func(e journal.Entry) bool {
-			return e.Kind == journal.ReceivedEarlier && e.Correction.Stated.Equal(stated)
+			return e.HasEffect(journal.MovesReceipt) && e.Correction.Stated.Equal(stated)
 		}
 		if slices.ContainsFunc(ca.entries[i:], confirms) {
 			continue

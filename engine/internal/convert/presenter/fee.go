@@ -70,7 +70,7 @@ func (c *Case) markCancelledFee(fields []view.Value) {
 	var cancelled int64
 	for _, payment := range c.History.Payments() {
 		for _, change := range payment.Changes {
-			if change.Entry.Kind == journal.Voided {
+			if change.Entry.HasEffect(journal.CancelsCase) {
 				cancelled += change.Less
 			}
 		}

@@ -120,20 +120,20 @@ func (c *Case) pendingPaymentChange() string {
 func (c *Case) paymentNote(payment *history.Payment, change *history.PaymentChange) string {
 	less := c.amount(change.Less).Text
 	var what string
-	switch kind := change.Entry.Kind; {
+	switch entry := change.Entry; {
 	case change.IsMove() && c.dayOf(change.From) == c.dayOf(change.To):
 		return ""
 	case change.IsMove() && change.From.Equal(payment.Entered):
 		what = c.tr("Entered later, on %s", c.dayOf(payment.Entered))
 	case change.IsMove():
 		what = c.tr("Moved from %s to %s", c.dayOf(change.From), c.dayOf(change.To))
-	case kind == journal.Voided && change.Less == 0:
+	case entry.HasEffect(journal.CancelsCase) && change.Less == 0:
 		what = c.tr("Case voided, but the money was taken and still counts")
-	case kind == journal.Voided:
+	case entry.HasEffect(journal.CancelsCase):
 		what = c.tr("Case voided, and %s does not count", less)
-	case kind == journal.Reopened:
+	case entry.HasEffect(journal.OpensAgain):
 		what = c.tr("Case reopened, and %s does not count", less)
-	case kind == journal.TakenBack:
+	case entry.Kind == journal.TakenBack:
 		what = c.tr("Action taken back, and %s does not count", less)
 	default:
 		what = c.tr("Entered as %s, and corrected by %s less", c.amount(payment.Recorded).Text, less)

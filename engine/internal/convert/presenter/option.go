@@ -37,7 +37,7 @@ func (c *Case) Options(options []decider.Option) []view.Option {
 			needs = withBranchNeeds(transitions[i].Needs, &transitions[i])
 		case option.Event == procedure.OpenEvent:
 			needs = c.openingNeeds()
-		case option.Event == journal.EventCorrect:
+		case journal.HasEffect(option.Event, journal.ReplacesValues):
 			// A correction orders its fields like the application form, but with the reason last.
 			isReason := func(need procedure.Need) bool { return need.Name == procedure.NeedReason }
 			needs = slices.DeleteFunc(slices.Clone(c.openingNeeds()), isReason)
@@ -196,13 +196,13 @@ func (c *Case) actorTitle(option *decider.Option, by string) string {
 		return c.tr("a program")
 	case by == decider.ByOfficer:
 		return c.tr("any officer with a role in the procedure")
-	case by == decider.ByReceiver:
+	case by == journal.ByReceiver:
 		return c.tr("the receiving unit")
 	case by == decider.ByReader:
 		return c.tr("anyone with access to the case")
 	case by == decider.ByAuditor:
 		return c.tr("an auditor who does not work on the case")
-	case by == decider.ByMaker:
+	case by == journal.ByMaker:
 		return c.tr("the person who took the action")
 	case by == decider.ByRespondent:
 		return c.tr("the people whom the finding concerns")

@@ -32,12 +32,12 @@ func (c *Case) previewPayment(doc *view.Preview, preview *decider.Preview) {
 		aside := c.tr("it stays on the day of its entry if the person who took it confirms")
 		addEffect(doc, title, moves, textIf(slices.ContainsFunc(c.History.Payments(), isTaker), aside))
 		doc.Warnings = append(doc.Warnings, title+": "+moves+".")
-	case correction.Event == journal.EventCorrect && change > 0 && own == 0:
+	case journal.HasEffect(correction.Event, journal.ReplacesValues) && change > 0 && own == 0:
 		addEffect(doc, title, c.tr("%s is added on the day of this request", c.amount(change).Text), "")
 	case own == 0:
-	case correction.Event == journal.EventCorrect && change != 0:
+	case journal.HasEffect(correction.Event, journal.ReplacesValues) && change != 0:
 		doc.Effects = append(doc.Effects, newReplacement(title, c.paidText(), c.amount(max(own+change, 0)).Text))
-	case correction.NotPaid && correction.Event == journal.EventReopen:
+	case correction.NotPaid && journal.HasEffect(correction.Event, journal.UndoesEnding):
 		outcome := c.tr("%s leaves the total of %s", c.amount(-change).Text, c.dayOf(at))
 		addEffect(doc, title, outcome, c.tr("confirming says that this money was never taken"))
 	case correction.NotPaid:
@@ -46,8 +46,8 @@ func (c *Case) previewPayment(doc *view.Preview, preview *decider.Preview) {
 			aside = c.tr("confirming says that the money was not taken twice")
 		}
 		addEffect(doc, title, c.tr("%s leaves the total of %s", c.amount(own).Text, c.dayOf(at)), aside)
-	case correction.Event == journal.EventVoid, correction.Event == journal.EventReopen:
-		mayUndo := correction.Event == journal.EventVoid || c.File.HasPaymentInEnding()
+	case journal.HasEffect(correction.Event, journal.MayUndoPayment):
+		mayUndo := journal.HasEffect(correction.Event, journal.CancelsCase) || c.File.HasPaymentInEnding()
 		aside := textIf(mayUndo, c.tr("if no money was taken in this case, the request must say so"))
 		addEffect(doc, title, c.tr("%s stays in the total", c.paidText()), aside)
 	}
@@ -69,10 +69,10 @@ func (c *Case) paymentMoves(correction *journal.Correction) string {
 func (c *Case) paymentDetail(entry *journal.Entry) string {
 	correction := entry.Correction
 	isPending := deref(c.File.Pending).Request == entry.Seq
-	if c.History == nil || (!isPending && !correction.NotPaid && entry.Kind != journal.Voided) {
+	if c.History == nil || (!isPending && !correction.NotPaid && !entry.HasEffect(journal.CancelsCase)) {
 		return ""
 	}
-	if correction.Event != journal.EventReceivedEarlier || correction.Stated.Before(c.File.Arrived) {
+	if !journal.HasEffect(correction.Event, journal.MovesReceipt) || correction.Stated.Before(c.File.Arrived) {
 		if moves := c.paymentMoves(correction); moves != "" {
 			return moves
 		}
@@ -82,9 +82,9 @@ func (c *Case) paymentDetail(entry *journal.Entry) string {
 	amount, isCancelled := c.History.PaymentsUndoneBy(entry.Seq), true
 	switch own, _ := c.History.Paid(); {
 	case amount > 0:
-	case isPending && correction.NotPaid && correction.Event == journal.EventReopen:
+	case isPending && correction.NotPaid && journal.HasEffect(correction.Event, journal.UndoesEnding):
 		amount = c.File.TotalPaid() - cmp.Or(c.File.BeforeEnding(), c.File).TotalPaid()
-	case correction.Event == journal.EventVoid && (isPending || entry.Kind == journal.Voided):
+	case journal.HasEffect(correction.Event, journal.CancelsCase) && (isPending || entry.HasEffect(journal.CancelsCase)):
 		amount, isCancelled = own, correction.NotPaid
 	}
 

@@ -368,7 +368,7 @@ func (co *Relay) notifyParent(ctx context.Context, msg *Message) (acted bool, er
 	cmd := &decider.Command{Actor: journal.Engine, Sender: msg.sender()}
 	var private []store.PrivateValue
 	switch {
-	case entry.Kind == journal.Reopened:
+	case entry.HasEffect(journal.OpensAgain):
 		cmd.Event = journal.EventChildReopened
 	case entry.Kind == journal.Moved && entry.Seq != child.EndingSeq():
 		// The child has been reopened since this transition ended it. Do not report the old ending, because childEndOf
@@ -567,7 +567,7 @@ func (co *Relay) sendCorrections(
 				})
 			}
 
-			cmd := &decider.Command{Event: journal.EventCorrect, Actor: journal.Engine, Passed: &passed}
+			cmd := passed.Command()
 			if err := co.cases.Send(ctx, to, cmd, calendar.Later(correction.At, notBefore), private); err != nil {
 				return sent, err
 			}
@@ -581,7 +581,7 @@ func (co *Relay) sendCorrections(
 // sequence number.
 func (co *Relay) corrections(ctx context.Context, k store.Key, last int64) (found []journal.Entry, err error) {
 	_, err = txn.WalkJournal(ctx, co.store, k, last, func(e *journal.Entry) error {
-		if e.Kind == journal.Corrected {
+		if e.HasEffect(journal.ReplacesValues) {
 			found = append(found, *e)
 		}
 		return nil

@@ -46,12 +46,8 @@ func IsMessage(e *journal.Entry, hasParent bool) bool {
 		return true
 	}
 
-	switch e.Kind {
-	case journal.Erased, journal.Corrected, journal.Reopened, journal.Excluded, journal.Transferred:
-		return true
-	default:
-		return hasParent && concernsParent(e)
-	}
+	isPassedOn := e.Kind == journal.Erased || e.Kind == journal.Excluded || e.Kind == journal.Transferred
+	return isPassedOn || e.HasEffect(journal.ReplacesValues|journal.OpensAgain) || (hasParent && concernsParent(e))
 }
 
 // concernsParent reports whether a child case must report a journal entry to its parent. That is so if the entry ends
@@ -60,7 +56,7 @@ func concernsParent(e *journal.Entry) bool {
 	endsCase := e.Outcome != ""
 	isOpen := e.Assignee != journal.Assignee{}
 	repliesToParentEnd := isOpen && e.Kind == journal.Notified && e.Event == journal.EventParentEnded
-	return endsCase || e.Kind == journal.Reopened || repliesToParentEnd
+	return endsCase || e.HasEffect(journal.OpensAgain) || repliesToParentEnd
 }
 
 // mayBeMessage reports whether a record in a district's log may need to be delivered to other cases. It assumes that
@@ -115,17 +111,17 @@ func newRelay(config Config, workers *districtWorkers) *Relay {
 // personal data always gives true.
 func (co *Relay) Deliver(ctx context.Context, msg *Message) (acted bool, err error) {
 	entry := &msg.Entry
-	switch entry.Kind {
-	case journal.Erased:
+	switch {
+	case entry.Kind == journal.Erased:
 		if err := co.cases.Erase(ctx, msg.From, entry); err != nil {
 			return false, err
 		}
 		return true, nil
-	case journal.Corrected:
+	case entry.HasEffect(journal.ReplacesValues):
 		return co.deliverCorrection(ctx, msg)
-	case journal.Excluded:
+	case entry.Kind == journal.Excluded:
 		return co.PassExclusion(ctx, msg.From, entry)
-	case journal.Transferred: // deliver the transfer even if a child's district is down
+	case entry.Kind == journal.Transferred: // deliver the transfer even if a child's district is down
 		_, err := co.deliverToChildren(ctx, msg)
 		return true, errors.Join(err, co.DeliverTransfer(ctx, msg))
 	}
@@ -137,7 +133,7 @@ func (co *Relay) Deliver(ctx context.Context, msg *Message) (acted bool, err err
 	}
 
 	// An ended case accepts no corrections from related cases, so a reopened case must catch up on them.
-	if entry.Kind == journal.Reopened {
+	if entry.HasEffect(journal.OpensAgain) {
 		corrected, err := co.fetchMissedCorrections(ctx, msg)
 		if err != nil {
 			return false, err

@@ -37,8 +37,7 @@ func (co *Relay) DeliverTransfer(ctx context.Context, msg *Message) error {
 		return err
 	}
 
-	cmd := &decider.Command{Event: journal.EventReopen, Actor: journal.Engine, Sender: msg.sender()}
-	return co.cases.Send(ctx, msg.From, cmd, msg.Entry.At, nil)
+	return co.cases.Send(ctx, msg.From, decider.ReturnTransfer(msg.sender()), msg.Entry.At, nil)
 }
 
 // openSuccessor opens a new case, with the given key, to continue a transferred case in the receiving district. It does

@@ -617,10 +617,6 @@ func isEntryOf(cmd *decider.Command, entry *journal.Entry) bool {
 		return entry.Command == cmd.ID
 	}
 
-	switch entry.Kind {
-	case journal.Opened, journal.ChildEnded, journal.Notified, journal.Erased, journal.Corrected:
-		return entry.Event == cmd.Event
-	default:
-		return false
-	}
+	kinds := []journal.Kind{journal.Opened, journal.ChildEnded, journal.Notified, journal.Erased}
+	return (slices.Contains(kinds, entry.Kind) || entry.HasEffect(journal.ReplacesValues)) && entry.Event == cmd.Event
 }

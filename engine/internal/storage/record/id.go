@@ -132,7 +132,7 @@ func KeysOf(rows []store.Row) []store.Key {
 // The exception is a parent that was ended by mistake, and then reopened in a suspended state. The parent counts as
 // suspended since the mistaken ending (e.Gap.From), so the child does too.
 func SentAt(e *journal.Entry, change journal.NoticeChange) time.Time {
-	if e.Kind == journal.Reopened && change == journal.NoticeSuspends {
+	if e.HasEffect(journal.OpensAgain) && change == journal.NoticeSuspends {
 		return e.Gap.From
 	}
 	return e.EffectiveAt()

@@ -27,7 +27,8 @@ func (x executor) applicants() applicantMatcher { return applicantMatcher(x) }
 // awaitsVoid reports whether c may soon need a replacement case, because a request to void it awaits a unit head's
 // confirmation. It returns false if c is to be voided as a duplicate, because a duplicate needs no replacement.
 func awaitsVoid(c *casefile.Case) bool {
-	return !c.Ended() && c.Pending != nil && c.Pending.Event == journal.EventVoid && c.Pending.DuplicateOf == ""
+	isRequested := c.Pending != nil && journal.HasEffect(c.Pending.Event, journal.CancelsCase)
+	return !c.Ended() && isRequested && c.Pending.DuplicateOf == ""
 }
 
 // applicant holds the values that identify a case's applicant, for comparison with another case. Each list has the

@@ -7,7 +7,6 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/domain/casefile"
-	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
@@ -68,7 +67,7 @@ func (x executor) findOriginal(ctx context.Context, sub *submission) error {
 	}
 	return x.refusalError(ctx, sub, duplicate.Machine, &casefile.Refusal{
 		Code:   casefile.CodeNeeds,
-		Event:  journal.EventVoid,
+		Event:  sub.cmd.Event,
 		State:  duplicate.State,
 		Names:  []string{casefile.DuplicateOfName},
 		Fields: []casefile.FieldError{{Key: casefile.DuplicateOfName, Problem: casefile.Invalid, Reason: why}},

@@ -37,20 +37,20 @@ func (x executor) prepareBuiltin(ctx context.Context, sub *submission) error {
 		return nil
 	}
 
-	switch sub.cmd.Event {
-	case eventExtend:
+	switch event := sub.cmd.Event; {
+	case event == eventExtend:
 		return x.prepareExtension(ctx, sub)
-	case journal.EventReopen, journal.EventReceivedEarlier, journal.EventReadyEarlier, journal.EventConfirm,
-		journal.EventDecline, journal.EventReissue:
+	case journal.IsAnswerToRequest(event),
+		journal.HasEffect(event, journal.OpensAgain|journal.MovesReceipt|journal.MovesResult):
 		return x.prepareCorrection(ctx, sub)
-	case journal.EventVoid:
+	case journal.HasEffect(event, journal.CancelsCase):
 		if err := x.findOriginal(ctx, sub); err != nil {
 			return err
 		}
 		return x.prepareCorrection(ctx, sub)
-	case journal.EventAnswer, journal.EventExplain:
+	case event == journal.EventAnswer, event == journal.EventExplain:
 		return x.prepareExplanation(ctx, sub)
-	case journal.EventRemind:
+	case event == journal.EventRemind:
 		return x.prepareReminder(ctx, sub)
 	}
 	return nil

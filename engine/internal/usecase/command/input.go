@@ -105,9 +105,9 @@ func (c *inputConverter) takes(key string) bool {
 	case key == casefile.AnswerName:
 		return isAnyOf(journal.EventAcceptAnswer, journal.EventReturnAnswer)
 	case key == casefile.DuplicateOfName:
-		return isAnyOf(journal.EventVoid)
+		return event == "" || journal.HasEffect(event, journal.CancelsCase)
 	case key == casefile.NotPaidName:
-		return isAnyOf(journal.EventVoid, journal.EventReopen)
+		return event == "" || journal.HasEffect(event, journal.MayUndoPayment)
 	case key == casefile.OfficerName:
 		return isTransition ||
 			isAnyOf(journal.EventAssign, journal.EventAsk, journal.EventAdmit, journal.EventExclude, journal.EventLift)
@@ -194,7 +194,7 @@ const staleDueDays = 90
 // checkDueDates rejects a new due date that passed long ago, because the case would be late at once. A case that is
 // entered late, with its time of receipt, may have such a date. Call checkDueDates after adding all the input.
 func (c *inputConverter) checkDueDates(cal *calendar.Calendar) {
-	if c.cmd.Event == journal.EventCorrect || (c.opening != nil && c.opening.Received != "") {
+	if journal.HasEffect(c.cmd.Event, journal.ReplacesValues) || (c.opening != nil && c.opening.Received != "") {
 		return
 	}
 	for _, in := range c.out.Inputs {
@@ -256,7 +256,7 @@ func (c *inputConverter) addAmount(timer string, value input.Value) (fieldErr i1
 
 	amount := decider.Amount{Timer: timer}
 	switch {
-	case isNone && c.cmd.Event == journal.EventCorrect:
+	case isNone && journal.HasEffect(c.cmd.Event, journal.ChangesExtension):
 		// An amount with neither a date nor a limit removes the extension.
 	case isDays:
 		amount.Limit = days

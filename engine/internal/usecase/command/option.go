@@ -76,9 +76,9 @@ func Options(ctx context.Context, scope snapshot.Scope, ref string, cmd Command)
 func asksForKnownPersonalValue(subject *presenter.Case, event string) bool {
 	transition := subject.Machine.State(subject.File.State).Transition(event)
 	if transition == nil {
-		isAskedAgain := event == journal.EventReceivedEarlier &&
+		isAskedAgain := journal.HasEffect(event, journal.MovesReceipt) &&
 			slices.ContainsFunc(subject.Machine.Formulas, (*procedure.Formula).IsPersonal)
-		return event == journal.EventCorrect || isAskedAgain
+		return journal.HasEffect(event, journal.ReplacesValues) || isAskedAgain
 	}
 	if subject.File.Pending.ChangesContent() {
 		return true
@@ -330,7 +330,7 @@ func (x executor) loadForms(ctx context.Context, sub *submission, subject *prese
 			return nil, err
 		}
 	}
-	if mayLookUp && event == journal.EventVoid { // the input may name the case that this case duplicates
+	if mayLookUp && journal.HasEffect(event, journal.CancelsCase) { // the input may name the original of a duplicate
 		if err := x.findOriginal(ctx, sub); err != nil {
 			return nil, err
 		}

@@ -24,7 +24,7 @@ func (x executor) findRecipient(
 	ctx context.Context, sub *submission, machine *procedure.Machine, file *casefile.Case,
 ) error {
 	sub.recipient = nil // an earlier attempt to commit may have set it
-	mayChoose := sub.cmd.Event == journal.EventCorrect || sub.input.Text(procedure.ResultBy) != "" ||
+	mayChoose := journal.HasEffect(sub.cmd.Event, journal.ReplacesValues) || sub.input.Text(procedure.ResultBy) != "" ||
 		slices.Contains(sub.cmd.Clear, procedure.Address)
 	if !mayChoose && !asksForDelivery(machine, file) && !file.MayIssueDecision(machine) {
 		return nil

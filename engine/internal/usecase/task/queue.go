@@ -132,12 +132,9 @@ func (q *Queue) feed(ctx context.Context, name string) (*subscription.Subscripti
 
 // concernsTask reports whether a journal entry may start a task, change a task's input, or end a task.
 func concernsTask(entry *journal.Entry) bool {
-	switch entry.Kind {
-	case journal.Resumed, journal.TakenBack, journal.Corrected, journal.Migrated, journal.Expired:
-		return true
-	default:
-		return entry.Wait == procedure.WaitsForProgram || entry.Actor == journal.Program
-	}
+	kinds := []journal.Kind{journal.Resumed, journal.TakenBack, journal.Migrated, journal.Expired}
+	mayChangeTask := slices.Contains(kinds, entry.Kind) || entry.HasEffect(journal.ReplacesValues)
+	return mayChangeTask || entry.Wait == procedure.WaitsForProgram || entry.Actor == journal.Program
 }
 
 // enqueue brings the named task of a case up to date after the journal entry d. If the case waits for the task, the
