@@ -84,11 +84,11 @@ func endingOf(h *history.History, child *casefile.Child) OpinionEnding {
 		return OpinionCancelled
 	case isAnswered(child):
 		return OpinionAnswered
-	case child.IsWithdrawn || child.IsDropped || (!child.IsSilent && !h.Case.IsCurrent(child)):
+	case child.Standing != casefile.ChildInForce || (!child.IsSilent() && !h.Case.IsCurrent(child)):
 		return OpinionCancelled
 	case child.Open() && h.Resolved.IsZero():
 		return OpinionOpen
-	case !child.IsSilent && child.Due.After(calendar.Earliest(child.EndedAt, h.Resolved)):
+	case !child.IsSilent() && child.Due.After(calendar.Earliest(child.EndedAt, h.Resolved)):
 		return OpinionNotDue
 	}
 	return OpinionUnanswered
@@ -96,7 +96,7 @@ func endingOf(h *history.History, child *casefile.Child) OpinionEnding {
 
 // isAnswered reports whether the asked office has itself agreed or objected.
 func isAnswered(child *casefile.Child) bool {
-	return !child.IsSilent && (child.IsAnswer(procedure.Done) || child.IsAnswer(procedure.Refused))
+	return !child.IsSilent() && (child.IsAnswer(procedure.Done) || child.IsAnswer(procedure.Refused))
 }
 
 // SlowStep is a step that exceeded its limit, with the time in which it changed hands or was left unattended.

@@ -32,8 +32,11 @@ type Child struct {
 	// AtDesk is set if the other office could not be asked directly, so that the parent's district records the office's
 	// answer itself. The value says why.
 	AtDesk journal.DeskReason
-	// IsDeclined means that the asked district did not take the request, so the child was never opened.
-	IsDeclined bool
+
+	// Progress, Standing and Rollback are the state of the request. Their types show the transitions.
+	Progress ChildProgress
+	Standing ChildStanding
+	Rollback ChildRollback
 
 	// RequestedAt is the time of the entry that requested the child.
 	RequestedAt time.Time
@@ -47,16 +50,8 @@ type Child struct {
 	EndState string
 	Outcome  procedure.Outcome
 	EndedAt  time.Time
-	// IsSilent means that the child ended by a timeout, because the office did not answer.
-	IsSilent bool
 	// Replied means that the child has acknowledged the parent's notice that the child is no longer needed.
 	Replied bool
-	// IsDropped means that the request was abandoned, as when the transition that made it was undone. The parent no
-	// longer waits for the child, and ignores its answer unless that is an objection.
-	IsDropped bool
-	// IsWithdrawn means that an officer has cancelled the request by hand. After a dropped request, the parent falls
-	// back on an earlier request with the same Name. After a withdrawn one, it does not.
-	IsWithdrawn bool
 
 	// Requested is the sequence number of the parent's entry that made the request.
 	Requested int64 `json:"-"`
@@ -65,9 +60,6 @@ type Child struct {
 	// Heard is the sequence number, in the child's journal, of the latest ending or reopening that has reached the
 	// parent.
 	Heard int64 `json:"-"`
-	// IsRecalled means that the child's outcome does not count as an answer. Either the parent told the child to stop,
-	// or the child timed out when it should have had more time (see IsCrossed).
-	IsRecalled bool `json:"-"`
 	// WasReopened means that an ending of the child has been undone at least once.
 	WasReopened bool `json:"-"`
 	// Askers holds the officers who asked for this opinion, and who therefore may not give it.
@@ -91,15 +83,8 @@ type Child struct {
 	SuspendedUntil time.Time `json:"-"`
 	// AwaitsResumption means that the parent has sent the child a suspension, and no resumption since.
 	AwaitsResumption bool `json:"-"`
-	// IsCrossed means that the child timed out while the parent was suspended, or before a suspension or an extension
-	// from the parent had reached it. Such a timeout is treated as a cancellation, and not as an answer.
-	IsCrossed bool `json:"-"`
-	// undoneEndSeq marks a pending rollback. If the parent acts on the child's answer and the child is then reopened, a
-	// unit head must decide whether to roll the parent back. Until then, this field holds the child's former EndedSeq.
-	// Otherwise it is 0.
+	// undoneEndSeq is the EndedSeq of the answer on which the parent acted. It is 0 unless a rollback is pending.
 	undoneEndSeq int64
-	// IsReturnDeclined means that a unit head has decided not to roll the parent back after the child was reopened.
-	IsReturnDeclined bool `json:"-"`
 	// withheld holds the values of an answer that the parent ignored, because it had already acted on an earlier answer
 	// or had replaced the request. A rollback of the parent may yet apply them. Copies of a case share the slice.
 	withheld []journal.FieldValue
@@ -118,16 +103,6 @@ type Child struct {
 	Wait *Case `json:"-"`
 }
 
-// Open reports whether the child case is still open, as far as the parent knows.
-func (ch *Child) Open() bool { return ch.EndedSeq == 0 }
-
-// IsSetAside reports whether the parent case ignores further answers from this child. Suppose that the parent acted on
-// the child's answer, and the child was then reopened. The parent's decision rests on the old answer, so a new answer
-// counts only if the parent is rolled back to before that decision.
-func (ch *Child) IsSetAside() bool {
-	return ch.undoneEndSeq > 0 || ch.IsReturnDeclined
-}
-
 // IsOpenedBy reports whether state declares a child case with the same name as ch.
 func (ch *Child) IsOpenedBy(state *procedure.State) bool {
 	return state.Child(ch.Name) != nil
@@ -136,7 +111,12 @@ func (ch *Child) IsOpenedBy(state *procedure.State) bool {
 // IsAnswer reports whether the child case has ended with the given outcome. It returns false if the child ended only
 // because its parent recalled it.
 func (ch *Child) IsAnswer(outcome procedure.Outcome) bool {
-	return ch.Outcome == outcome && !ch.IsRecalled
+	return ch.Outcome == outcome && !ch.IsRecalled()
+}
+
+// hasAgreed reports whether the office has expressly agreed, to a request that was not dropped.
+func (ch *Child) hasAgreed() bool {
+	return ch.IsAnswer(procedure.Done) && !ch.IsSilent() && !ch.IsDropped()
 }
 
 // addChildren appends to c.Children a record of each child case that the given entry requests. Call it after updating
@@ -214,9 +194,7 @@ func (f *FoldState) recordStateEntry(state string, seq int64) {
 // withdrawn that one, none is current.
 func (c *Case) IsCurrent(ch *Child) bool { return IsCurrentAmong(c.Children, ch) }
 
-// IsCurrentAmong reports whether ch is the latest child case in the list that has the name ch.Name. Several can share a
-// name if the parent repeated a request. Abandoned children are skipped, and a withdrawn child is never current; see
-// [CurrentAmong].
+// IsCurrentAmong reports whether ch is the child that [CurrentAmong] finds in children under ch.Name.
 func IsCurrentAmong(children []Child, ch *Child) bool {
 	current := CurrentAmong(children, ch.Name)
 	return current != nil && current.ID == ch.ID
@@ -226,14 +204,14 @@ func IsCurrentAmong(children []Child, ch *Child) bool {
 // request to another office. A case can repeat a request, and then uses only the latest.
 //
 // It skips abandoned requests ([Child.IsDropped]), such as those made by a transition that was later undone. If an
-// officer has cancelled the latest request by hand ([Child.IsWithdrawn]), the result is nil.
+// officer has cancelled the latest request by hand ([ChildWithdrawn]), the result is nil.
 func CurrentAmong(children []Child, name string) *Child {
 	for i := len(children) - 1; i >= 0; i-- {
 		ch := &children[i]
-		if ch.Name != name || ch.IsDropped {
+		if ch.Name != name || ch.IsDropped() {
 			continue
 		}
-		if ch.IsWithdrawn {
+		if ch.Standing == ChildWithdrawn {
 			return nil
 		}
 		return ch
@@ -256,10 +234,9 @@ func (c *Case) Objects(ch *Child) bool {
 
 	index := slices.IndexFunc(c.Children, func(other Child) bool { return other.ID == ch.ID })
 	return !slices.ContainsFunc(c.Children[index+1:], func(later Child) bool {
-		hasAgreed := later.IsAnswer(procedure.Done) && !later.IsSilent && !later.IsDropped
 		isSameUnit := later.District == ch.District && later.Unit == ch.Unit
 		wasAskedAfterwards := later.Requested > ch.EndedSeq
-		return later.Name == ch.Name && hasAgreed && (isSameUnit || wasAskedAfterwards)
+		return later.Name == ch.Name && later.hasAgreed() && (isSameUnit || wasAskedAfterwards)
 	})
 }
 

@@ -40,7 +40,7 @@ func (c *Case) OpenStepsRequest() *Child {
 // an office again.
 func (c *Case) RecalledSteps() *Child {
 	for i := len(c.Children) - 1; i >= 0 && c.Children[i].Requested >= c.Fold.VisitSeq; i-- {
-		if child := &c.Children[i]; child.IsSteps && child.IsWithdrawn && !child.IsDropped {
+		if child := &c.Children[i]; child.IsSteps && child.Standing == ChildWithdrawn {
 			return child
 		}
 	}
@@ -58,13 +58,12 @@ func (c *Case) Awaited() procedure.WaitsFor {
 	return c.Wait
 }
 
-// dropStepsRequests abandons the requests for another office to do the work of the case's current state. It sets
-// IsDropped on every such request made since the case entered the state. Dropping only the latest request would not be
-// enough, because the previous request would then count again.
+// dropStepsRequests abandons the requests for another office to do the work of the case's current state. It drops every
+// such request made since the case entered the state, because otherwise the previous request would count again.
 func (c *Case) dropStepsRequests() {
 	for i := range c.Children {
 		if child := &c.Children[i]; child.IsSteps && child.Requested >= c.Fold.VisitSeq {
-			child.IsDropped = true
+			child.drop()
 		}
 	}
 }

@@ -18,13 +18,14 @@ func TestObjectionStandsUntilItsAuthorOrAUnitAskedAfterwardsAgrees(t *testing.T)
 		"another district's unit":        {func(a *Child) { a.District = "hill" }, true},
 		"asked as the objection arrived": {func(a *Child) { a.Unit, a.Requested = "roads", 5 }, true},
 		"asked after the objection":      {func(a *Child) { a.Unit, a.Requested = "roads", 6 }, false},
-		"the agreement was dropped":      {func(a *Child) { a.IsDropped = true }, true},
-		"the second request is recalled": {func(a *Child) { a.IsRecalled = true }, true},
+		"the agreement was dropped":      {func(a *Child) { a.Standing = ChildDropped }, true},
+		"the second request is recalled": {func(a *Child) { a.Progress = ChildRecalled }, true},
 	} {
 		c := Case{Children: []Child{
 			{ID: "1", Name: "safety", Unit: "fire", Requested: 2, EndedSeq: 5, Outcome: procedure.Refused},
 			{ID: "2", Name: "safety", Unit: "fire", Requested: 3, EndedSeq: 7, Outcome: procedure.Done},
 		}}
+		c.Children[0].Progress, c.Children[1].Progress = ChildFinished, ChildFinished
 		tt.edit(&c.Children[1])
 		if got := c.Objection("safety") != nil; got != tt.stands {
 			t.Errorf("%s: the objection stands = %v, want %v", name, got, tt.stands)

@@ -9,7 +9,7 @@
 // # Terms
 //
 // A child case, also called a request, asks another office for an opinion or to do some steps. The parent case keeps a
-// [Child] record for each request.
+// [Child] record for each request, whose state is a [ChildProgress], a [ChildStanding] and a [ChildRollback].
 //
 // A state visit is one stay in a state, from entering the state to leaving it.
 //

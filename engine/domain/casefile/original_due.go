@@ -204,11 +204,11 @@ func (c *Case) answerDueFromOtherDistrict() (due time.Time) {
 //     request stayed in the same district, or was declined or recalled.
 func (c *Case) AttesterOfAnswer(child *Child) journal.Attester {
 	switch {
-	case child.District == c.District, child.AtDesk != "", child.IsDeclined, child.IsRecalled:
+	case child.District == c.District, child.AtDesk != "", child.IsDeclined(), child.IsRecalled():
 		return journal.AttestedByOffice
 	case child.IsBinding: // an officer chose whom to ask, and for how long
 		return journal.AttestedByOffice
-	case child.IsSilent:
+	case child.Progress == ChildSilent:
 		return journal.AttestedByProcedure
 	}
 	return journal.AttestedByOtherDistrict

@@ -348,7 +348,7 @@ func appendRenamed(list, values []journal.FieldValue, pairs []procedure.Pair) []
 // returnedFields returns the fields that procedure m copies from the child case ch to its parent, as pairs of the
 // child's and the parent's field names. It returns nil if the transition that requested ch was undone.
 func returnedFields(m *procedure.Machine, ch *casefile.Child) []procedure.Pair {
-	if ch.IsDropped {
+	if ch.IsDropped() {
 		return nil
 	}
 	return declaration(m, ch).Returns

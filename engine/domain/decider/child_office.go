@@ -249,7 +249,7 @@ func (d *env) recordAnswer(entry *journal.Entry, request *casefile.Child, end *C
 	// case waited for it. Do copy the answer if the request was merely replaced by a newer one, because the answer
 	// counts again if the case is rolled back.
 	state := d.m.State(request.State)
-	if state == nil || request.IsDropped || request.IsWithdrawn {
+	if state == nil || request.Standing != casefile.ChildInForce {
 		return
 	}
 	transition := state.Transition(procedure.AnswerOf(end.State))

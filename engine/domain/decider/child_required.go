@@ -36,7 +36,7 @@ func (d *decider) missingOpinions(entering *procedure.State) (missing []*procedu
 		for i := range state.Opens {
 			declared := &state.Opens[i]
 			current := casefile.CurrentAmong(d.c.Children, declared.Name)
-			hasRequest := current != nil && !current.IsRecalled
+			hasRequest := current != nil && !current.IsRecalled()
 			isAskedOnEntry := entering != nil && entering.Child(declared.Name) != nil
 			// Several states may declare one opinion.
 			isListed := slices.ContainsFunc(missing, func(other *procedure.Child) bool { return other.Name == declared.Name })
@@ -44,10 +44,9 @@ func (d *decider) missingOpinions(entering *procedure.State) (missing []*procedu
 				continue
 			}
 
-			// IsCrossed means that the request timed out unfairly: while this case was suspended, or before the other
-			// office had received a change to its time limit. Such a request is marked as recalled, although this case
-			// still wants the answer. So ask again, even if the values do not require the opinion.
-			wasCrossed := current != nil && current.IsCrossed
+			// This case still wants the answer to a request that timed out unfairly. So ask again, even if the values
+			// do not require the opinion.
+			wasCrossed := current != nil && current.Progress == casefile.ChildCrossed
 			if wasCrossed || d.facts.IsRequiredBy(state, declared) {
 				missing = append(missing, declared)
 			}

@@ -54,7 +54,7 @@ func (d *decider) childReopened(now time.Time) error {
 	e := d.draft(now, journal.ChildReopened)
 	e.Event = journal.EventChildReopened
 	e.Child = journal.RelativeEvent{ID: child.ID, Seq: sender.Seq}
-	e.Child.WasActedOn = hasMovedOn && d.c.IsCurrent(child) && !child.IsReturnDeclined && !isTooLate
+	e.Child.WasActedOn = hasMovedOn && isCurrent && child.Rollback != casefile.RollbackDeclined && !isTooLate
 
 	// child.Replied is set if the child was once told to stop. If this case needs the child again, tell it to carry on.
 	// The child may have missed an earlier notice to carry on, because it had ended.
@@ -132,7 +132,7 @@ func (d *decider) confirmRollback(e *journal.Entry) error {
 func (d *env) notifyOfReopening(e *journal.Entry, before *casefile.Case) {
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
-		if child.IsDropped {
+		if child.IsDropped() {
 			continue
 		}
 

@@ -46,7 +46,7 @@ func isReturnedByChild(m *procedure.Machine, c *casefile.Case, field string) boo
 	fillsField := func(pair procedure.Pair) bool { return pair.To == field }
 	for i := range c.Children {
 		child := &c.Children[i]
-		answerCounts := child.EndState != "" && c.IsCurrent(child) && !child.IsReturnDeclined
+		answerCounts := child.EndState != "" && c.IsCurrent(child) && child.Rollback != casefile.RollbackDeclined
 		if answerCounts && slices.ContainsFunc(returnedFields(m, child), fillsField) {
 			return true
 		}

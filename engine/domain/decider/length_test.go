@@ -56,7 +56,9 @@ func TestCaseWithManyRequestsSendsOnlyThoseThatItNeeds(t *testing.T) {
 	w.hear(t, now, south)
 
 	for len(w.c.Children) < 999 {
-		w.c.Children = append(w.c.Children, casefile.Child{Name: "north", IsDropped: true, EndedSeq: 1})
+		w.c.Children = append(w.c.Children, casefile.Child{
+			Name: "north", Progress: casefile.ChildFinished, Standing: casefile.ChildDropped, EndedSeq: 1,
+		})
 	}
 	w.manage(t, now, "duc request.ask north", "")
 	w.manage(t, now, "duc request.ask north", casefile.CodeAtMost)

@@ -149,7 +149,7 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 	e.IsSilence = d.endsInSilence(trigger, way.to)
 	// If the case is a request that times out unanswered, record how many suspensions, resumptions and extensions it
 	// has received from its parent case. The parent can then tell whether one arrived too late; see
-	// [casefile.Child.IsCrossed].
+	// [casefile.ChildCrossed].
 	if e.IsSilence {
 		e.Child.Followed = d.c.Fold.Followed.Count
 	}

@@ -188,7 +188,7 @@ func (f *Finder) childrenNumbered(ctx context.Context, parents []store.Key, suff
 		}
 
 		child := stored.Children[nth-1]
-		if child.IsDeclined { // a declined request uses up a number, but never becomes a case
+		if child.IsDeclined() { // a declined request uses up a number, but never becomes a case
 			continue
 		}
 		key := record.CaseKey(child.District, child.ID)

@@ -30,7 +30,7 @@ func (c *Case) Child(i int) view.Child {
 		Due:             timeOrNull(child.Due),
 		Required:        c.File.IsCurrent(child) && c.File.Requires(c.Machine, child.Name),
 		Replaced:        !c.File.IsCurrent(child),
-		Silent:          child.IsSilent,
+		Silent:          child.IsSilent(),
 		ObjectionStands: c.File.Objects(child),
 	}
 	// Officers can ask for opinions beyond those that the procedure prescribes. Such requests all have the same title,
@@ -38,7 +38,7 @@ func (c *Case) Child(i int) view.Child {
 	if child.IsAdvisory() {
 		doc.Title += " (" + c.adviserTitle(child) + ")"
 	}
-	if child.IsDeclined { // a declined child was never opened, so it has no state
+	if child.IsDeclined() { // a declined child was never opened, so it has no state
 		doc.StateTitle = c.tr("timeline::Not accepted")
 	}
 	// Hide the due date, because a suspension pauses the open requests and their new dates are unknown until the case
@@ -118,7 +118,7 @@ func (c *Case) childNumber(i int) string {
 // still in force, EarlierObjection returns that earlier request. Otherwise it returns nil.
 func (c *Case) EarlierObjection(parent *casefile.Case) *casefile.Child {
 	at := slices.IndexFunc(parent.Children, func(ch casefile.Child) bool { return ch.ID == c.File.ID })
-	if at < 0 || parent.Children[at].IsDropped {
+	if at < 0 || parent.Children[at].IsDropped() {
 		return nil
 	}
 

@@ -30,7 +30,7 @@ func TestRequestCancelledBeforeOpeningIsShownAsNotAcceptedRatherThanRecalled(t *
 	for endState, want := range map[string]string{"": "Not accepted", "recalled": "Recalled"} {
 		child := casefile.Child{
 			ID: "opinion", Procedure: "permit--fire", AtDesk: journal.OfficeUnbound,
-			EndedSeq: 2, EndState: endState, Outcome: procedure.Cancelled,
+			Progress: casefile.ChildFinished, EndedSeq: 2, EndState: endState, Outcome: procedure.Cancelled,
 		}
 		past := &history.History{Case: &casefile.Case{Children: []casefile.Child{child}}}
 		builder := timelineBuilder{c: &Case{District: &District{Lang: i18n.EN}, History: past}}

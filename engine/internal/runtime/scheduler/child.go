@@ -186,7 +186,7 @@ func (co *Relay) createChild(
 	}
 	// An earlier attempt to open the child may have been declined, and the parent's staff may since have entered the
 	// answer by hand. So do not open a declined child, even if that could now succeed.
-	if known := parent.Case.Child(req.ID); known != nil && known.IsDeclined {
+	if known := parent.Case.Child(req.ID); known != nil && known.IsDeclined() {
 		return nil
 	}
 

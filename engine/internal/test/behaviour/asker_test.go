@@ -309,7 +309,8 @@ func TestDistrictAcceptsRequestOnlyFromAllowedSenderAndForExistingUnit(t *testin
 			a.advance(Monday.Add(time.Hour))
 
 			isTaken := len(a.Rows("brigade")) == 1
-			if request := a.Row("ward", a.parent).Children[0]; isTaken != x.isTaken || request.IsDeclined == x.isTaken {
+			request := a.Row("ward", a.parent).Children[0]
+			if isTaken != x.isTaken || request.IsDeclined() == x.isTaken {
 				t.Errorf("taken: %t, and the parent has %+v", isTaken, request)
 			}
 			a.CheckAudit()

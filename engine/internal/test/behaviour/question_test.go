@@ -150,7 +150,7 @@ func TestRequestingOfficeCanReadQuestionOfDeclinedConsultation(t *testing.T) {
 
 func TestDeclinedAdHocConsultationOpensNoLocalFallbackRequest(t *testing.T) {
 	q := newQuestioning(t, "brigade:prevention", "")
-	if requests := q.Row("ward", q.parent).Children; len(requests) != 1 || !requests[0].IsDeclined {
+	if requests := q.Row("ward", q.parent).Children; len(requests) != 1 || !requests[0].IsDeclined() {
 		t.Errorf("the requests are %+v, want only the declined one", requests)
 	}
 }

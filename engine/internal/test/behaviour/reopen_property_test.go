@@ -52,10 +52,10 @@ func TestParentAndChildrenStayConsistentAfterRandomReopenings(t *testing.T) {
 		parent := f.parent()
 		for i, known := range parent.Children {
 			child := f.child(i)
-			if known.Outcome != child.Outcome || child.State == "recalled" && !parent.Ended() && !known.IsDropped {
+			if known.Outcome != child.Outcome || child.State == "recalled" && !parent.Ended() && !known.IsDropped() {
 				r.Fatalf("the parent in %s knows child %d as %+v, but it is in %s", parent.State, i, known, child.State)
 			}
-			if known.IsDropped {
+			if known.IsDropped() {
 				seen["dropped"]++
 			}
 		}

@@ -101,7 +101,7 @@ func TestReopenedOpinionRequestExpiresAgainSoParentCaseProceeds(t *testing.T) {
 		t.Errorf("at the last moment, the case is in %s", got)
 	}
 	Must(t, f.Advance(t.Context(), march(10, 18)))
-	if got := f.parent(); got.State != "sign" || !got.Children[0].IsSilent {
+	if got := f.parent(); got.State != "sign" || !got.Children[0].IsSilent() {
 		t.Errorf("an hour later, the case is in %s with %+v", got.State, got.Children[0])
 	}
 	f.CheckAudit()
@@ -223,7 +223,7 @@ func TestAuditDetectsExpiredOpinionRequestRecordedAsAnswered(t *testing.T) {
 		t.Fatal(err)
 	}
 	Must(t, c.RunOnce(t.Context()))
-	if child := c.Row("ward", parent).Children[0]; child.EndState != "silent" || child.IsSilent {
+	if child := c.Row("ward", parent).Children[0]; child.EndState != "silent" || child.IsSilent() {
 		t.Fatalf("the forgery failed: %+v", child)
 	}
 	v, err := audit.Replay(t.Context(), s, audit.Options{})

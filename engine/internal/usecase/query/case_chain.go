@@ -150,7 +150,7 @@ func (c reader) remainsOf(ctx context.Context, described *presenter.Case, erasur
 	isOfAllReasons := slices.ContainsFunc(erasure.Documents, isReason)
 	for i := range file.Children {
 		switch child := &file.Children[i]; {
-		case child.IsDeclined: // it was never opened
+		case child.IsDeclined(): // it was never opened
 		case child.District != file.District:
 			remains.Offices = append(remains.Offices, c.linkTo(ctx, child.District).DistrictTitle)
 		case isOfTexts, isOfAllReasons && c.childKeepsReasons(ctx, child, erasure.At):
