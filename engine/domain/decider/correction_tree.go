@@ -27,7 +27,7 @@ type PassedCorrection struct {
 
 // Command returns the command that delivers p.
 func (p *PassedCorrection) Command() *Command {
-	return &Command{Event: journal.EventCorrect, Passed: p}
+	return &Command{Event: journal.EventCorrect, Actor: journal.Engine, Passed: p}
 }
 
 // PassOn returns the messages that pass a correction on to the parent and children of case c. e is a Corrected entry of

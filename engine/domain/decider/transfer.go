@@ -264,7 +264,7 @@ func (d *decider) startsOnArrival(timer *procedure.Timer, first *procedure.State
 // ReturnTransfer returns the command that undoes a transfer which the receiving district has refused. transfer
 // identifies the [journal.Transferred] entry.
 func ReturnTransfer(transfer Sender) *Command {
-	return &Command{Event: journal.EventReopen, Sender: transfer}
+	return &Command{Event: journal.EventReopen, Actor: journal.Engine, Sender: transfer}
 }
 
 // undoTransfer reopens a transferred case after the receiving district refused to open the new case. The timers
