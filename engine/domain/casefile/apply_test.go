@@ -1,4 +1,4 @@
-package casefile
+package casefile_test
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
@@ -16,9 +17,9 @@ var friday = march(6, 17)
 
 // consultingCase returns the case 0010 after its first three entries. It is a child of the case "parent". Its request
 // "open" is unanswered, and its request "ended" has an answer. Its timer "legal" is running, and "draft" has stopped.
-func consultingCase(t *testing.T) *Case {
+func consultingCase(t *testing.T) *casefile.Case {
 	t.Helper()
-	c := new(Case)
+	c := new(casefile.Case)
 	for _, e := range []journal.Entry{
 		{
 			Kind: journal.Opened, To: "consult",
@@ -40,9 +41,9 @@ func consultingCase(t *testing.T) *Case {
 }
 
 // applyNext applies e as the next entry of c, on 3 March at 09:00.
-func applyNext(c *Case, e journal.Entry) error {
+func applyNext(c *casefile.Case, e journal.Entry) error {
 	e.Seq, e.At = c.Seq+1, march(3, 9)
-	return Apply(c, &e)
+	return casefile.Apply(c, &e)
 }
 
 // An entryTest is an entry for consultingCase, and whether Apply must accept it.
@@ -56,7 +57,7 @@ func checkEntries(t *testing.T, tests []entryTest) {
 	t.Helper()
 	for _, tt := range tests {
 		err := applyNext(consultingCase(t), tt.entry)
-		if _, isRejected := errors.AsType[*FoldError](err); isRejected == tt.isValid {
+		if _, isRejected := errors.AsType[*casefile.FoldError](err); isRejected == tt.isValid {
 			t.Errorf("%s: Apply() = %v, want valid = %v", tt.name, err, tt.isValid)
 		}
 	}
@@ -70,7 +71,7 @@ func TestApplyRejectsTheOpeningOfAnotherCase(t *testing.T) {
 		opening := journal.Entry{
 			Kind: journal.Opened, To: "check", Opening: &journal.Opening{Case: tt.id, District: tt.district},
 		}
-		if err := applyNext(&Case{ID: "0010", District: "ward"}, opening); (err == nil) != tt.isValid {
+		if err := applyNext(&casefile.Case{ID: "0010", District: "ward"}, opening); (err == nil) != tt.isValid {
 			t.Errorf("opening %s of %s as 0010 of ward: Apply() = %v, want valid = %v",
 				tt.id, tt.district, err, tt.isValid)
 		}

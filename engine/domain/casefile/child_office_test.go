@@ -1,10 +1,11 @@
-package casefile
+package casefile_test
 
 import (
 	"slices"
 	"testing"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
@@ -23,7 +24,7 @@ func TestAskedUnitTakesTheStepOfABodyOnlyIfItBelongsToThatBody(t *testing.T) {
 		t.Fatal(err)
 	}
 	for asked, want := range map[string][]string{"west": {"west"}, "tax": {"east", "west"}} {
-		if got := UnitsForStep(org.Latest(), "plot--measure", asked, "officer@land"); !slices.Equal(got, want) {
+		if got := casefile.UnitsForStep(org.Latest(), "plot--measure", asked, "officer@land"); !slices.Equal(got, want) {
 			t.Errorf("%s was asked: the step goes to %q, want %q", asked, got, want)
 		}
 	}

@@ -1,8 +1,9 @@
-package casefile
+package casefile_test
 
 import (
 	"testing"
 
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
@@ -10,22 +11,22 @@ import (
 // the second in entry 7. Each row changes that agreement.
 func TestObjectionStandsUntilItsAuthorOrAUnitAskedAfterwardsAgrees(t *testing.T) {
 	for name, tt := range map[string]struct {
-		edit   func(agreement *Child)
+		edit   func(agreement *casefile.Child)
 		stands bool
 	}{
-		"the same unit agrees":           {func(*Child) {}, false},
-		"another unit, asked earlier":    {func(a *Child) { a.Unit = "roads" }, true},
-		"another district's unit":        {func(a *Child) { a.District = "hill" }, true},
-		"asked as the objection arrived": {func(a *Child) { a.Unit, a.Requested = "roads", 5 }, true},
-		"asked after the objection":      {func(a *Child) { a.Unit, a.Requested = "roads", 6 }, false},
-		"the agreement was dropped":      {func(a *Child) { a.Standing = ChildDropped }, true},
-		"the second request is recalled": {func(a *Child) { a.Progress = ChildRecalled }, true},
+		"the same unit agrees":           {func(*casefile.Child) {}, false},
+		"another unit, asked earlier":    {func(a *casefile.Child) { a.Unit = "roads" }, true},
+		"another district's unit":        {func(a *casefile.Child) { a.District = "hill" }, true},
+		"asked as the objection arrived": {func(a *casefile.Child) { a.Unit, a.Requested = "roads", 5 }, true},
+		"asked after the objection":      {func(a *casefile.Child) { a.Unit, a.Requested = "roads", 6 }, false},
+		"the agreement was dropped":      {func(a *casefile.Child) { a.Standing = casefile.ChildDropped }, true},
+		"the second request is recalled": {func(a *casefile.Child) { a.Progress = casefile.ChildRecalled }, true},
 	} {
-		c := Case{Children: []Child{
+		c := casefile.Case{Children: []casefile.Child{
 			{ID: "1", Name: "safety", Unit: "fire", Requested: 2, EndedSeq: 5, Outcome: procedure.Refused},
 			{ID: "2", Name: "safety", Unit: "fire", Requested: 3, EndedSeq: 7, Outcome: procedure.Done},
 		}}
-		c.Children[0].Progress, c.Children[1].Progress = ChildFinished, ChildFinished
+		c.Children[0].Progress, c.Children[1].Progress = casefile.ChildFinished, casefile.ChildFinished
 		tt.edit(&c.Children[1])
 		if got := c.Objection("safety") != nil; got != tt.stands {
 			t.Errorf("%s: the objection stands = %v, want %v", name, got, tt.stands)

@@ -1,4 +1,4 @@
-package casefile
+package casefile_test
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
@@ -16,25 +17,25 @@ const chunk = 32 // the number of elements that a list seals at a time
 // Copies of a list share memory, but must behave like separate slices.
 func TestCopiesOfAGrowingListAreIndependent(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		lists, models := []*GrowingList[int]{{}}, [][]int{nil}
+		lists, models := []*casefile.GrowingList[int]{{}}, [][]int{nil}
 		for step := range rapid.IntRange(1, 30).Draw(t, "steps") {
 			i := rapid.IntRange(0, len(lists)-1).Draw(t, "list")
 			switch rapid.SampledFrom([]string{"add", "edit", "copy"}).Draw(t, "operation") {
 			case "add":
 				for n := range rapid.IntRange(1, 2*chunk).Draw(t, "count") {
-					AddToList(lists[i], 100*step+n)
+					casefile.AddToList(lists[i], 100*step+n)
 					models[i] = append(models[i], 100*step+n)
 				}
 			case "edit":
 				from := rapid.IntRange(0, len(models[i])).Draw(t, "from")
-				EditList(lists[i], from, func(n *int) bool { return *n%7 == 0 }, func(n *int) { *n++ })
+				casefile.EditList(lists[i], from, func(n *int) bool { return *n%7 == 0 }, func(n *int) { *n++ })
 				for j := from; j < len(models[i]); j++ {
 					if models[i][j]%7 == 0 {
 						models[i][j]++
 					}
 				}
 			case "copy":
-				lists = append(lists, &GrowingList[int]{Sealed: lists[i].Sealed, Tail: slices.Clone(lists[i].Tail)})
+				lists = append(lists, &casefile.GrowingList[int]{Sealed: lists[i].Sealed, Tail: slices.Clone(lists[i].Tail)})
 				models = append(models, slices.Clone(models[i]))
 			}
 		}

@@ -1,10 +1,11 @@
-package casefile
+package casefile_test
 
 import (
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
@@ -40,7 +41,7 @@ func TestStartOfATimerFollowsACorrectedReceiptButNeverMovesTheOtherWay(t *testin
 		{name: "later, but the timer started after that", started: 13, corrected: 12, want: 13},
 		{name: "later than an inherited receipt", started: 10, corrected: 12, inherited: march(11, 9), want: 11},
 	} {
-		c := Case{Predecessor: journal.Predecessor{ReceivedAt: tt.inherited}}
+		c := casefile.Case{Predecessor: journal.Predecessor{ReceivedAt: tt.inherited}}
 		e := journal.Entry{Kind: journal.ReceivedEarlier}
 		e.Gap.From, e.Gap.To = march(tt.corrected, 9), march(10, 9) // the corrected and the recorded receipt
 

@@ -1,4 +1,4 @@
-package presenter
+package presenter_test
 
 import (
 	"testing"
@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -20,7 +21,7 @@ func TestTimelineShowsWaitForApplicantOrDateAsPausedAndWaitForRelatedCaseAsWaiti
 		procedure.WaitsForChild:     view.SegmentWaiting,
 		journal.WaitParent:          view.SegmentWaiting,
 	} {
-		if got := SegmentKind(&attribution.Span{Wait: string(wait)}); got != want {
+		if got := presenter.SegmentKind(&attribution.Span{Wait: string(wait)}); got != want {
 			t.Errorf("a wait for %q has the kind %d, want %d", wait, got, want)
 		}
 	}
@@ -33,10 +34,10 @@ func TestRequestCancelledBeforeOpeningIsShownAsNotAcceptedRatherThanRecalled(t *
 			Progress: casefile.ChildFinished, EndedSeq: 2, EndState: endState, Outcome: procedure.Cancelled,
 		}
 		past := &history.History{Case: &casefile.Case{Children: []casefile.Child{child}}}
-		builder := timelineBuilder{c: &Case{District: &District{Lang: i18n.EN}, History: past}}
+		c := &presenter.Case{District: &presenter.District{Lang: i18n.EN}, History: past}
 
 		request := &attribution.Request{ChildRequest: &journal.ChildRequest{ID: child.ID}}
-		if got := builder.requestStatus(request); got != want {
+		if got := c.RequestStatus(request); got != want {
 			t.Errorf("a request that was cancelled in the state %q is %q, want %q", endState, got, want)
 		}
 	}
