@@ -42,27 +42,27 @@ func readXLSX(content []byte) (book *Book, err error) {
 
 // xlsxReader copies the sheets of a workbook into a [Book].
 type xlsxReader struct {
-	*excelize.File
+	File   *excelize.File
 	book   *Book
 	sheet  string                  // the name of the sheet being read
 	styles map[int]*excelize.Style // by index, because excelize builds a style anew for each call
 }
 
 func (x *xlsxReader) readSheet() error {
-	merged, err := x.GetMergeCells(x.sheet, true)
+	merged, err := x.File.GetMergeCells(x.sheet, true)
 	if err != nil && strings.HasSuffix(err.Error(), "is not a worksheet") { // a chart; the error has no type
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	isVisible, _ := x.GetSheetVisible(x.sheet) // fails only for an invalid name, as the call above does
+	isVisible, _ := x.File.GetSheetVisible(x.sheet) // fails only for an invalid name, as the call above does
 	x.book.addSheet(x.sheet)
 	x.book.current().IsHidden = !isVisible
 
 	// Refuse sheets that share their content, because checkWorkbook has counted it only once.
 	parsed := 0
-	for range x.Sheet.Range {
+	for range x.File.Sheet.Range {
 		parsed++
 	}
 	if parsed < len(x.book.Sheets) {
@@ -74,14 +74,14 @@ func (x *xlsxReader) readSheet() error {
 		x.book.merge(MergedCell{Column: area.Min.X - 1, From: area.Min.Y, To: area.Max.Y - 1})
 	}
 	// Otherwise excelize would search the merged ranges for each cell that it is asked about.
-	if err := x.UnmergeCell(x.sheet, "A1", "XFD1048576"); err != nil {
+	if err := x.File.UnmergeCell(x.sheet, "A1", "XFD1048576"); err != nil {
 		return err
 	}
 	return x.readRows()
 }
 
 func (x *xlsxReader) readRows() error {
-	rows, err := x.Rows(x.sheet)
+	rows, err := x.File.Rows(x.sheet)
 	if err != nil {
 		return err
 	}
@@ -111,11 +111,11 @@ func (x *xlsxReader) readRows() error {
 
 // textOf returns the text of a cell such as "B2", given its raw value.
 func (x *xlsxReader) textOf(cell, value string) (string, error) {
-	index, styleErr := x.GetCellStyle(x.sheet, cell)
-	kind, typeErr := x.GetCellType(x.sheet, cell)
-	runs, runsErr := x.GetCellRichText(x.sheet, cell)
+	index, styleErr := x.File.GetCellStyle(x.sheet, cell)
+	kind, typeErr := x.File.GetCellType(x.sheet, cell)
+	runs, runsErr := x.File.GetCellRichText(x.sheet, cell)
 	if x.styles[index] == nil {
-		style, _ := x.GetStyle(index) // nil if the workbook has no such style
+		style, _ := x.File.GetStyle(index) // nil if the workbook has no such style
 		x.styles[index] = cmp.Or(style, &excelize.Style{})
 	}
 	style := x.styles[index]
@@ -151,7 +151,7 @@ func (x *xlsxReader) formatNumber(value string, style *excelize.Style) string {
 		return value
 	}
 	serial, parseErr := strconv.ParseFloat(value, 64)
-	properties, _ := x.GetWorkbookProps() // cannot fail once the workbook is open
+	properties, _ := x.File.GetWorkbookProps() // cannot fail once the workbook is open
 	date, err := excelize.ExcelDateToTime(serial, *cmp.Or(properties.Date1904, new(false)))
 	if parseErr != nil || err != nil {
 		return value

@@ -64,7 +64,7 @@ func (c Client) Coverage(ctx context.Context) (Coverage, error) {
 // survey builds a [Coverage] report by comparing each district in turn with the configuration that its province
 // prescribes.
 type survey struct {
-	*call
+	call       *call
 	now        time.Time
 	doc        Coverage
 	procedures map[string]i18n.Text      // titles of all published procedures, by name
@@ -144,12 +144,12 @@ func (s *survey) addDistrict(ctx context.Context, meta *configlog.Metadata) erro
 		}
 		// There may be thousands of independent districts, and reading their configuration logs takes seconds. That is
 		// too long for a page, but not for the operator, whose exit status must be right.
-		if !s.IsOperator && meta.District != s.Who.District {
+		if !s.call.IsOperator && meta.District != s.call.Who.District {
 			return nil
 		}
 	}
 
-	state, err := s.Districts.ConfigLog(ctx, meta.District)
+	state, err := s.call.Districts.ConfigLog(ctx, meta.District)
 	if err != nil {
 		return err
 	}
@@ -173,7 +173,7 @@ func (s *survey) compare(ctx context.Context, member *configlog.State) error {
 		s.addUnreachable(member.District)
 		return nil
 	}
-	province, err := s.Districts.ConfigLog(ctx, member.StandardOwner())
+	province, err := s.call.Districts.ConfigLog(ctx, member.StandardOwner())
 	if err != nil {
 		return err
 	}
@@ -335,7 +335,7 @@ func (s *survey) differingDays(
 		return dates, nil
 	}
 
-	since, err := s.List.OpenSince(ctx, member.District, s.now)
+	since, err := s.call.List.OpenSince(ctx, member.District, s.now)
 	if err != nil {
 		return nil, err
 	}
@@ -368,10 +368,10 @@ func (s *survey) addUnreachable(district string) {
 // describe the difference; see [Exception]. Districts with the same difference share one Exception. Repeating a call
 // has no effect. The result is the shared Exception.
 func (s *survey) add(district string, kind ExceptionKind, subject string, title i18n.Text) *Exception {
-	key := [3]string{string(kind), subject, title.In(s.Lang)}
+	key := [3]string{string(kind), subject, title.In(s.call.Lang)}
 	exception := s.exceptions[key]
 	if exception == nil {
-		exception = &Exception{Kind: kind, Subject: subject, Title: title.In(s.Lang)}
+		exception = &Exception{Kind: kind, Subject: subject, Title: title.In(s.call.Lang)}
 		s.exceptions[key] = exception
 	}
 
@@ -392,7 +392,7 @@ func (s *survey) finish(ctx context.Context) Coverage {
 
 	for version, wards := range s.runBy {
 		if wards == s.doc.Wards && !s.diverging[version.Name] {
-			s.doc.Common = append(s.doc.Common, s.procedures[version.Name].In(s.Lang))
+			s.doc.Common = append(s.doc.Common, s.procedures[version.Name].In(s.call.Lang))
 		}
 	}
 	slices.Sort(s.doc.Common)

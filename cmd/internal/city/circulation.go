@@ -198,7 +198,7 @@ func isMendedAfterIgnoring(drafts []int, latest int) bool {
 // draftDispute holds the state of a simulated dispute between two officers (see disputeDraft). In each round, the
 // drafter submits a draft and the checker sends it back. Rounds are counted from 0.
 type draftDispute struct {
-	*process
+	process          *process
 	round            int
 	drafter, checker string
 }
@@ -209,12 +209,12 @@ type draftDispute struct {
 // It also has two side effects. If the case is unclaimed, an officer claims it. If the drafter or the checker has
 // changed since the first round of the dispute, the script is aborted.
 func (d *draftDispute) reachChecker() bool {
-	if d.isWorkDue() && d.latest.Assignee.Officer == "" {
-		d.assignedOfficer = d.chooseOfficer()
-		d.claim(d.assignedOfficer)
+	if d.process.isWorkDue() && d.process.latest.Assignee.Officer == "" {
+		d.process.assignedOfficer = d.process.chooseOfficer()
+		d.process.claim(d.process.assignedOfficer)
 	}
 
-	if d.isWorkDue() && d.returnsWithinUnit(d.current()) {
+	if d.process.isWorkDue() && d.process.returnsWithinUnit(d.process.current()) {
 		d.requireAssignee(&d.checker)
 		return true
 	}
@@ -226,8 +226,8 @@ func (d *draftDispute) reachChecker() bool {
 // stores the case's assigned officer in *officer. In later rounds, it aborts the script if the case has a different
 // officer, which can happen after a staff change.
 func (d *draftDispute) requireAssignee(officer *string) {
-	d.require(d.round == 0 || d.latest.Assignee.Officer == *officer)
-	*officer = d.latest.Assignee.Officer
+	d.process.require(d.round == 0 || d.process.latest.Assignee.Officer == *officer)
+	*officer = d.process.latest.Assignee.Officer
 }
 
 // changeHands simulates lawful behaviour that the engine must not report as a loop. Two officers of one unit take turns

@@ -14,8 +14,8 @@ import (
 // the time spent on it can still count against its replacement.
 type Relative struct {
 	// History is nil if the related case cannot be read, or had not been opened yet.
-	*History
-	Number string
+	History *History
+	Number  string
 	// IsElsewhere is true if the related case belongs to another district and is missing from this database. A case
 	// that was opened after the end of the history counts as missing.
 	IsElsewhere bool
@@ -82,7 +82,7 @@ func (h *History) addLinkedTo(linked map[string]Journal) {
 		relative := h.Relatives[ref.Case]
 		linked[ref.Case] = relative.journal
 		if relative.History != nil {
-			relative.addLinkedTo(linked)
+			relative.History.addLinkedTo(linked)
 		}
 	}
 }
@@ -138,7 +138,7 @@ func (h *History) link(journals map[journal.CaseRef]Journal) (built []*History) 
 			relative.History = journal.historyUntil(h.Until)
 		}
 		if relative.History != nil {
-			relative.ancestors = append(slices.Clip(h.ancestors), h.Case.ID)
+			relative.History.ancestors = append(slices.Clip(h.ancestors), h.Case.ID)
 			built = append(built, relative.History)
 		}
 

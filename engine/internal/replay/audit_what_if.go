@@ -15,10 +15,10 @@ import (
 // case more time, such as a calendar change, a data correction or a switch to another procedure version. The audit
 // reports such an act only if it made a difference.
 type whatIf struct {
-	*caseAudit
-	entries []journal.Entry // the journal, followed by entries that are due but not written yet
-	now     time.Time
-	err     error // the first error of any recalculation
+	caseAudit *caseAudit
+	entries   []journal.Entry // the journal, followed by entries that are due but not written yet
+	now       time.Time
+	err       error // the first error of any recalculation
 }
 
 func (ca *caseAudit) newWhatIf() *whatIf {
@@ -92,7 +92,7 @@ func (w *whatIf) isWorseWithout(acts ...act) bool {
 		undone.undo(&assumptions)
 	}
 
-	runs, err := decider.WhatIf(assumptions, w.state, w.history.Case, w.entries, w.now)
+	runs, err := decider.WhatIf(assumptions, w.caseAudit.state, w.caseAudit.history.Case, w.entries, w.now)
 	w.err = cmp.Or(w.err, err)
 
 	// Rate the case twice: as it is (actual), and without the acts (supposed).
@@ -104,20 +104,20 @@ func (w *whatIf) isWorseWithout(acts ...act) bool {
 	for _, run := range runs {
 		switch {
 		case run.IsInner: // missing it would not have made the case late
-		case run.Timer != sla.StepTimer || len(w.m.Deadlines()) == 0:
+		case run.Timer != sla.StepTimer || len(w.caseAudit.m.Deadlines()) == 0:
 			actual = max(actual, resultIf(run.WasLate, late))
 			supposed = max(supposed, resultIf(run.WouldBeLate, late))
-		case !w.c.Ended():
+		case !w.caseAudit.c.Ended():
 			actualStep = resultIf(run.WasLate, stepOverdue)
 			supposedStep = resultIf(run.WouldBeLate, stepOverdue)
 		}
 	}
-	actual = max(actual, actualStep, resultIf(w.history.Case.HasMissedLimit(), late))
+	actual = max(actual, actualStep, resultIf(w.caseAudit.history.Case.HasMissedLimit(), late))
 	supposed = max(supposed, supposedStep)
 
 	// Ordinary statistics exclude confidential cases, so an act that made the case confidential has hidden any
 	// lateness.
-	becameConfidential := w.m.Confidential && assumptions.Machine != nil && !assumptions.Machine.Confidential
+	becameConfidential := w.caseAudit.m.Confidential && assumptions.Machine != nil && !assumptions.Machine.Confidential
 	if becameConfidential {
 		actual = onTime
 	}

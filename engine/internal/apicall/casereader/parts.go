@@ -108,7 +108,7 @@ func (r *Reader) loadDescendant(
 
 // Descendant is a child case at any depth below another case. Its History is loaded.
 type Descendant struct {
-	*presenter.Case
+	Case *presenter.Case
 	// IsCurrent is false if this child, or one of its ancestors, was dropped, withdrawn or replaced by a later child.
 	IsCurrent bool
 }
@@ -119,7 +119,7 @@ type Descendant struct {
 // A child that was dropped, withdrawn or replaced gives no result. Nor does a child in which the applicant takes no
 // part, because its result is meant only for the office that handles the parent.
 func (d Descendant) GivesResult() bool {
-	return d.IsCurrent && d.HasTransitionForApplicant() && d.HasResult()
+	return d.IsCurrent && d.Case.HasTransitionForApplicant() && d.Case.HasResult()
 }
 
 // Descendants loads the child cases of root, at any depth, that root's applicant may know of. It includes children that
@@ -132,8 +132,8 @@ func (r *Reader) Descendants(ctx context.Context, root *presenter.Case) ([]Desce
 	all := []Descendant{{Case: root, IsCurrent: true}}
 	for i := 0; i < len(all); i++ {
 		parent := all[i]
-		for j := range parent.File.Children {
-			child := &parent.File.Children[j]
+		for j := range parent.Case.File.Children {
+			child := &parent.Case.File.Children[j]
 			_, isShown, err := r.loadDescendant(ctx, root, child)
 			if err != nil {
 				return nil, err
@@ -146,7 +146,7 @@ func (r *Reader) Descendants(ctx context.Context, root *presenter.Case) ([]Desce
 			if err != nil {
 				return nil, err
 			}
-			isCurrent := parent.IsCurrent && parent.File.IsCurrent(child)
+			isCurrent := parent.IsCurrent && parent.Case.File.IsCurrent(child)
 			all = append(all, Descendant{Case: read, IsCurrent: isCurrent})
 		}
 	}

@@ -95,7 +95,7 @@ func (c *Case) adviserTitle(child *casefile.Child) string {
 	}
 
 	request := c.History.Relatives[child.ID]
-	return request.UnitTitle(child.Unit).In(c.Lang) + ", " + request.DistrictTitle().In(c.Lang)
+	return request.History.UnitTitle(child.Unit).In(c.Lang) + ", " + request.History.DistrictTitle().In(c.Lang)
 }
 
 // childNumber returns the public number of the child case at index i. That is the parent's number, a dot, and the

@@ -18,7 +18,7 @@ import (
 // descendant, such as a child's child. The applicant follows only the top-level case, so that case lists its parts in
 // [Case.Parts]. A Part is always open, and its History is loaded.
 type Part struct {
-	*Case
+	Case *Case
 	// Child is the ID of the first case on the path from the top-level case down to this part. For a child it is the
 	// part's own ID, and for a grandchild it is the ID of the part's parent.
 	Child string

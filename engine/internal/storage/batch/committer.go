@@ -49,7 +49,9 @@ func newCommitter(s store.Committer, workers int, observe func([]store.Change) (
 		mixes:      s.MixesDistricts(),
 		gathers:    true,
 		keys:       changeKeys,
-		call:       c.commitBatch,
+		call: func(ctx context.Context, jobs []*job[store.Change, store.Outcome], isMixed bool) error {
+			return commitBatch(ctx, c, jobs, isMixed)
+		},
 	}
 	return c
 }
@@ -86,7 +88,7 @@ func (c *Committer) Commit(ctx context.Context, change store.Change) (store.Outc
 //
 // If the store rejects a batch from a single district, one bad change may be the cause. commitBatch then commits each
 // change separately, and sets each job's own error.
-func (c *Committer) commitBatch(ctx context.Context, jobs []*job[store.Change, store.Outcome], isMixed bool) error {
+func commitBatch(ctx context.Context, c *Committer, jobs []*job[store.Change, store.Outcome], isMixed bool) error {
 	changes := make([]store.Change, len(jobs))
 	for i, j := range jobs {
 		changes[i] = j.request
@@ -107,7 +109,7 @@ func (c *Committer) commitBatch(ctx context.Context, jobs []*job[store.Change, s
 			return err
 		}
 		for i, j := range jobs {
-			j.err = c.commitBatch(ctx, jobs[i:i+1], false)
+			j.err = commitBatch(ctx, c, jobs[i:i+1], false)
 		}
 		return nil
 	}

@@ -136,7 +136,7 @@ func countLines(t *testing.T, dir string, files []string) (lines int) {
 }
 
 // cheapGenerics lists the generic types that a client may reach although they have methods. Those are few and tiny.
-var cheapGenerics = []string{"atomic.Pointer", "apicall.Handle", "batch.batch", "batch.doer", "casefile.GrowingList"}
+var cheapGenerics = []string{"atomic.Pointer", "apicall.Handle", "batch.doer", "casefile.GrowingList"}
 
 // A package that names a type compiles the methods of every generic type that it can reach from there, through fields
 // and signatures, even private ones. Most of our packages name engine.Client, and so does every embedder.
@@ -186,6 +186,9 @@ func costlyGenerics(start types.Type) (routes []string) {
 			seen[named.String()] = true
 
 			name := qualifiedName(named.Obj())
+			if name == "sql.Tx" { // the API takes one, so it cannot be hidden
+				return
+			}
 			route += name
 			isGeneric := named.TypeArgs().Len() > 0 && (named.NumMethods() > 0 || types.IsInterface(named))
 			// The methods of reflect.Type return generic iterators, for which Go compiles some sixty wrappers.

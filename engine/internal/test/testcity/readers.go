@@ -51,15 +51,15 @@ func CompareReaders(ctx context.Context, t testing.TB, read ReadCase, district, 
 // due or whether it is late, such as a report or a printed form. Each compare method checks that one reader agrees with
 // the others.
 type readers struct {
-	*presenter.Case
-	t testing.TB
+	Case *presenter.Case
+	t    testing.TB
 }
 
 // agrees fails the test if one part of the engine is wrong about whether the case was late at the given time. The
 // reader argument names that part, and isLate is its answer. The right answer comes from the case's time breakdown, the
 // record of who used how much time.
 func (r readers) agrees(reader string, isLate bool, at time.Time) {
-	missed := r.Breakdown().Missed
+	missed := r.Case.Breakdown().Missed
 	if want := len(missed) > 0 && missed[0].Due.Before(at); isLate != want {
 		r.t.Errorf("%s: late by %v is %t, but %t in the time breakdown", reader, at, isLate, want)
 	}
@@ -69,11 +69,11 @@ func (r readers) agrees(reader string, isLate bool, at time.Time) {
 // state, its time breakdown, and the status of the first due date given to the applicant. It also checks that the
 // applicant and the office are shown the same first due date.
 func (r readers) compareVerdicts() {
-	h := r.History
+	h := r.Case.History
 	r.agrees("the case", h.Case.HasMissedLimit(), h.Until)
 	if original := h.OriginalDue(); original != nil {
 		r.agrees("the original due date", original.Status == casefile.OriginalDueLate, h.Until)
-		if shown := r.Progress().OriginalDue; shown == nil || !shown.Equal(original.Given) {
+		if shown := r.Case.Progress().OriginalDue; shown == nil || !shown.Equal(original.Given) {
 			r.t.Errorf("the original due date is %v for the applicant, but %v for the office", shown, original.Given)
 		}
 	}
@@ -82,13 +82,13 @@ func (r readers) compareVerdicts() {
 // compareReports checks that reports agree with the case's time breakdown on whether the case was late. It tries a
 // reporting period that ends now, and periods that end one second before each journal entry.
 func (r readers) compareReports() {
-	ends := []time.Time{r.History.Until}
-	for _, entry := range r.History.Entries {
+	ends := []time.Time{r.Case.History.Until}
+	for _, entry := range r.Case.History.Entries {
 		ends = append(ends, entry.At.Add(-time.Second))
 	}
 
 	for _, end := range ends {
-		if row := finding.RowOf(r.History, finding.NotReplaced, time.Time{}, end); row.IsCounted() {
+		if row := finding.RowOf(r.Case.History, finding.NotReplaced, time.Time{}, end); row.IsCounted() {
 			r.agrees("the report", row.IsLate || row.RemainsLate(), end)
 		}
 	}
@@ -98,12 +98,12 @@ func (r readers) compareReports() {
 // WhatIf to leave out only an entry that does not exist. Nothing is undone, so the result must agree with the case's
 // real lateness.
 func (r readers) compareWhatIf() {
-	h := r.History
+	h := r.Case.History
 	var entries []journal.Entry
 	for _, entry := range h.Entries {
 		entries = append(entries, *entry.Recorded)
 	}
-	runs, err := decider.WhatIf(decider.Assumptions{Without: []int64{0}}, r.ConfigLog, h.Case, entries, h.Until)
+	runs, err := decider.WhatIf(decider.Assumptions{Without: []int64{0}}, r.Case.ConfigLog, h.Case, entries, h.Until)
 	Must(r.t, err)
 
 	var wasLate, wouldBeLate bool
@@ -125,7 +125,7 @@ func (r readers) compareWhatIf() {
 	if isReplacement := len(h.Case.Predecessor.Timers) > 0; wasLate || !isReplacement {
 		r.agrees("the what-if", wasLate, h.Until)
 	}
-	if r.Breakdown().IsLate() {
+	if r.Case.Breakdown().IsLate() {
 		return
 	}
 	if wouldBeLate {
@@ -139,7 +139,7 @@ func (r readers) compareWhatIf() {
 // compareProofs checks that, for each of the case's timers, the step-by-step calculation shown to users arrives at the
 // due date that is displayed.
 func (r readers) compareProofs() {
-	dues, err := r.Dues("")
+	dues, err := r.Case.Dues("")
 	Must(r.t, err)
 
 	for _, due := range dues {
@@ -160,23 +160,23 @@ func (r readers) compareProofs() {
 //   - The summary of a child case never says so.
 //   - The list of overdue cases shows a timer and a date. The date is a past due date of that timer.
 func (r readers) compareOverdueList() {
-	summary := r.Summary()
+	summary := r.Case.Summary()
 	due := summary.Result.RunningDue()
-	if due != nil && summary.Result.Overdue != (due.Before(r.Now) && summary.Parent == nil) {
-		r.t.Errorf("the summary: overdue is %t at %v, but the case is due at %v", summary.Result.Overdue, r.Now, due)
+	if due != nil && summary.Result.Overdue != (due.Before(r.Case.Now) && summary.Parent == nil) {
+		r.t.Errorf("the summary: overdue is %t at %v, but the case is due at %v", summary.Result.Overdue, r.Case.Now, due)
 	}
 	if !summary.AnyOverdue {
 		return
 	}
 
-	listed := r.Overdue()
-	timer := r.File.Timer(listed.Limit)
+	listed := r.Case.Overdue()
+	timer := r.Case.File.Timer(listed.Limit)
 	isListed := func(past sla.PastLimit) bool {
-		isOfStep := past.Run == timer.Run || past.Seq == Deref(r.File.MissedTurn()).Seq
+		isOfStep := past.Run == timer.Run || past.Seq == Deref(r.Case.File.MissedTurn()).Seq
 		return isOfStep && past.Due.Equal(listed.PassedAt)
 	}
 	isOfTimer := timer != nil && (timer.Due.Equal(listed.PassedAt) || slices.ContainsFunc(timer.Past, isListed))
-	if !isOfTimer || listed.PassedAt.After(r.Now) {
+	if !isOfTimer || listed.PassedAt.After(r.Case.Now) {
 		r.t.Errorf("the overdue list: %v is no passed due date of the timer %q", listed.PassedAt, listed.Limit)
 	}
 }
@@ -184,15 +184,15 @@ func (r readers) compareOverdueList() {
 // compareControlSheet checks the case's control sheet, a printed form that lists each handover between units. The sheet
 // must not mark a handover as "Early" if the case's time breakdown shows that the step was already overdue.
 func (r readers) compareControlSheet() {
-	h := r.History
-	sheet, _ := r.Slip(view.SlipControl, 0) // every case has a control sheet
+	h := r.Case.History
+	sheet, _ := r.Case.Slip(view.SlipControl, 0) // every case has a control sheet
 	for i, row := range sheet.Handovers {
 		if early := i18n.T("Early"); row.Result != early.EN && row.Result != early.VI {
 			continue
 		}
 
 		to := h.HoldingPeriods[history.Units][i+1]
-		for _, span := range r.Breakdown().Spans {
+		for _, span := range r.Case.Breakdown().Spans {
 			isHandedOver := span.Visit != nil && span.Visit.Case == h.Case.ID && span.Entry == to.Seq-1
 			if isHandedOver && !span.Visit.Due.IsZero() && to.At.After(span.Visit.Due) {
 				r.t.Errorf("the control sheet: early at %v, but due at %v", to.At, span.Visit.Due)
