@@ -45,14 +45,7 @@ type Config struct {
 // Clock provides the current time to one node. It returns an error instead of a time if the system clock appears to be
 // wrong. It is safe for concurrent use.
 type Clock struct {
-	store       store.Store
-	districts   *directory.Districts
-	configLogs  *directory.ConfigLogs
-	log         *slog.Logger
-	localNow    func() time.Time
-	skew        time.Duration
-	virtual     bool
-	whenTrusted func(context.Context) error
+	Config
 
 	source *source
 	trust  trust
@@ -61,15 +54,8 @@ type Clock struct {
 // New returns a Clock. It does not access the store: the time is first checked for plausibility when it is first read.
 func New(config Config) *Clock {
 	return &Clock{
-		store:       config.Store,
-		districts:   config.Districts,
-		configLogs:  config.ConfigLogs,
-		log:         config.Log,
-		localNow:    config.LocalNow,
-		skew:        config.Skew,
-		virtual:     config.Virtual,
-		whenTrusted: config.WhenTrusted,
-		source:      newSource(config.Store, config.LocalNow, config.Skew),
+		Config: config,
+		source: newSource(config.Store, config.LocalNow, config.Skew),
 	}
 }
 
@@ -85,20 +71,20 @@ func (c *Clock) Of(s store.Store) *Clock {
 		Store:      s,
 		Districts:  directory.NewDistricts(s, directory.New(s), configLogs),
 		ConfigLogs: configLogs,
-		Log:        c.log,
-		LocalNow:   c.localNow,
-		Skew:       c.skew,
-		Virtual:    c.virtual,
+		Log:        c.Log,
+		LocalNow:   c.LocalNow,
+		Skew:       c.Skew,
+		Virtual:    c.Virtual,
 	})
 }
 
 // IsVirtual reports whether the clock is simulated, and so moves only when it is explicitly advanced.
-func (c *Clock) IsVirtual() bool { return c.virtual }
+func (c *Clock) IsVirtual() bool { return c.Virtual }
 
 // Parallelism returns how many tasks the caller may run concurrently. With a real clock, that is the given limit. With
 // a virtual clock it is 1, so that a test or simulation writes its entries in the same order on every run.
 func (c *Clock) Parallelism(limit int) int {
-	if c.virtual {
+	if c.Virtual {
 		return 1
 	}
 	return limit
@@ -109,8 +95,8 @@ func (c *Clock) Parallelism(limit int) int {
 // from the database server's.
 func (c *Clock) Now(ctx context.Context) (time.Time, error) {
 	// A virtual clock is kept in the store and jumps on purpose, so it is never checked.
-	if c.virtual {
-		now, _, err := c.store.Now(ctx)
+	if c.Virtual {
+		now, _, err := c.Store.Now(ctx)
 		if err != nil {
 			return time.Time{}, err
 		}
@@ -129,8 +115,8 @@ func (c *Clock) Now(ctx context.Context) (time.Time, error) {
 	}
 	// Finish any work that was waiting for a trusted clock, such as recording a restore, before the caller uses the
 	// time. A clock from [Clock.Of] has no such callback.
-	if c.whenTrusted != nil {
-		if err := c.whenTrusted(ctx); err != nil {
+	if c.WhenTrusted != nil {
+		if err := c.WhenTrusted(ctx); err != nil {
 			return time.Time{}, err
 		}
 	}
@@ -151,7 +137,7 @@ func (c *Clock) QueryTime(ctx context.Context) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, err
 	}
-	if c.virtual || c.source.wall == nil {
+	if c.Virtual || c.source.wall == nil {
 		return now, nil
 	}
 

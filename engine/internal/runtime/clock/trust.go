@@ -134,7 +134,7 @@ func (c *Clock) checkTrust(ctx context.Context, seen time.Time) error {
 		return err
 	}
 	if trust.state == untrustedAtStart || trust.state == untrustedSinceJump {
-		zone, _ := c.districts.Zone(ctx, "") // on error, the message can use UTC
+		zone, _ := c.Districts.Zone(ctx, "") // on error, the message can use UTC
 		return &UntrustedClockError{Seen: seen, Trusted: trust.anchor.now(), Zone: zone}
 	}
 	return nil
@@ -233,7 +233,7 @@ func (c *Clock) judgeByStore(ctx context.Context, seen time.Time) error {
 func (c *Clock) readTrust(ctx context.Context) (trustItem, store.District, error) {
 	// A database host that is down must not block the check, so use the districts that can be read. If no district can
 	// be read, the error is not a *directory.MissingError, and is returned.
-	districts, err := c.districts.Logs(ctx)
+	districts, err := c.Districts.Logs(ctx)
 	missing, err := directory.Missing(err)
 	if err != nil {
 		return trustItem{}, store.District{}, err
@@ -266,7 +266,7 @@ func (c *Clock) readTrust(ctx context.Context) (trustItem, store.District, error
 // readTrustBytes waits only briefly, and returns nil if the host is unavailable.
 func (c *Clock) readTrustBytes(ctx context.Context, someAreMissing bool) ([]byte, error) {
 	read := func(ctx context.Context, _ []string) ([]byte, error) {
-		return kv.Clock.Bytes(ctx, c.store, kv.WholeStore, "")
+		return kv.Clock.Bytes(ctx, c.Store, kv.WholeStore, "")
 	}
 	if !someAreMissing {
 		return read(ctx, nil)
@@ -307,7 +307,7 @@ func (c *Clock) mayStart(ctx context.Context, seen time.Time, item trustItem, la
 		return true, nil // too short to be too many working days in any calendar
 	}
 
-	configLog, err := c.configLogs.Refresh(ctx, last.Name)
+	configLog, err := c.ConfigLogs.Refresh(ctx, last.Name)
 	if err != nil {
 		return false, err
 	}
@@ -319,7 +319,7 @@ func (c *Clock) mayStart(ctx context.Context, seen time.Time, item trustItem, la
 }
 
 func (c *Clock) writeTrust(ctx context.Context, item trustItem) error {
-	return kv.Clock.Put(ctx, c.store, kv.WholeStore, "", item)
+	return kv.Clock.Put(ctx, c.Store, kv.WholeStore, "", item)
 }
 
 // Trust records someone's confirmation that the system clock was right when it showed the given time. It is needed when
@@ -363,7 +363,7 @@ func (c *Clock) Watch(ctx context.Context, poll time.Duration) {
 		// After any other error, the clock's state is unknown, so just wait for the next poll.
 		switch {
 		case isUntrusted && time.Since(loggedAt) >= health.LogRepeatInterval:
-			c.log.ErrorContext(ctx, "the system clock has jumped, so timers are paused and commands are rejected; correct the clock, or confirm it if it is right",
+			c.Log.ErrorContext(ctx, "the system clock has jumped, so timers are paused and commands are rejected; correct the clock, or confirm it if it is right",
 				"clock", untrusted.Seen, "trusted", untrusted.Trusted)
 			// Save a jump when it is first logged. Clearing recordedAt makes the next trusted reading overwrite that
 			// record immediately.
@@ -374,7 +374,7 @@ func (c *Clock) Watch(ctx context.Context, poll time.Duration) {
 			recordedAt = time.Time{}
 		case isTrusted && time.Since(recordedAt) >= trustInterval:
 			if !loggedAt.IsZero() {
-				c.log.InfoContext(ctx, "the system clock is trusted again", "clock", now)
+				c.Log.InfoContext(ctx, "the system clock is trusted again", "clock", now)
 			}
 			loggedAt = time.Time{}
 			recordedAt = time.Now()
@@ -393,7 +393,7 @@ func (c *Clock) renewTrust(ctx context.Context, now time.Time) {
 	c.trust.mu.Unlock()
 
 	if err := c.writeTrust(ctx, trustItem{At: now}); err != nil {
-		health.LogError(ctx, c.log, "cannot record the last trusted time", "", err)
+		health.LogError(ctx, c.Log, "cannot record the last trusted time", "", err)
 	}
 }
 
@@ -409,10 +409,10 @@ func (c *Clock) recordJump(ctx context.Context, untrusted *UntrustedClockError) 
 	}
 
 	if err := c.writeTrust(ctx, trustItem{At: untrusted.Trusted, JumpedTo: untrusted.Seen}); err != nil {
-		health.LogError(ctx, c.log, "cannot record that the system clock has jumped", "", err)
+		health.LogError(ctx, c.Log, "cannot record that the system clock has jumped", "", err)
 	}
 }
 
 // checksForJumps reports whether the clock's readings are checked for jumps. The check is off for a virtual clock, and
 // if Config.Skew is negative.
-func (c *Clock) checksForJumps() bool { return !c.virtual && c.skew >= 0 }
+func (c *Clock) checksForJumps() bool { return !c.Virtual && c.Skew >= 0 }

@@ -50,7 +50,7 @@ func (k *Tracker) beginEpochs(ctx context.Context, db store.Store, epoch configl
 
 	var errs concurrent.Errors
 	machines := catalogue.New(db)
-	concurrent.Each(len(districts), k.clock.Parallelism(maxParallelEpochs), func(i int) {
+	concurrent.Each(len(districts), k.Clock.Parallelism(maxParallelEpochs), func(i int) {
 		_, err := k.beginEpoch(ctx, db, machines, epochRequest{
 			district: districts[i].Name,
 			epoch:    epoch,
@@ -122,7 +122,7 @@ const maxParallelEpochs = 4
 // It uses db because the node's usual store may be blocked. That happens when the database server has been replaced,
 // and lasts until the epoch is recorded.
 func (k *Tracker) instantIn(ctx context.Context, db store.Store) (now time.Time, isUntrusted bool, err error) {
-	now, err = k.clock.Of(db).Now(ctx)
+	now, err = k.Clock.Of(db).Now(ctx)
 	if untrusted, ok := errors.AsType[*clock.UntrustedClockError](err); ok {
 		return untrusted.Trusted, true, nil
 	}
@@ -135,7 +135,7 @@ func (k *Tracker) instantIn(ctx context.Context, db store.Store) (now time.Time,
 // A relocation has the cause [configlog.Left]. It is recorded only once, so an interrupted relocation can be run again.
 // Begin does not clear the node's caches.
 func (k *Tracker) Begin(ctx context.Context, district string, cause configlog.Cause) (*configlog.State, error) {
-	now, err := k.clock.Now(ctx)
+	now, err := k.Clock.Now(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -143,12 +143,12 @@ func (k *Tracker) Begin(ctx context.Context, district string, cause configlog.Ca
 	// The lost data may include a whole district. If that district is created again, it needs this epoch too, so store
 	// a flag that tells [Tracker.Inherited] to look for the epoch. A relocation loses no data and needs no flag.
 	if cause != configlog.Left {
-		if err := kv.Restore.Put(ctx, k.store, kv.WholeStore, inheritableItem, true); err != nil {
+		if err := kv.Restore.Put(ctx, k.Store, kv.WholeStore, inheritableItem, true); err != nil {
 			return nil, err
 		}
 	}
 
-	return k.beginEpoch(ctx, k.store, k.machines, epochRequest{
+	return k.beginEpoch(ctx, k.Store, k.Machines, epochRequest{
 		district: district,
 		epoch:    configlog.Epoch{Cause: cause},
 		now:      now,
@@ -288,7 +288,7 @@ func appendEpoch(
 // passed to [Tracker.Guard], if any.
 func (k *Tracker) activate(ctx context.Context, db store.Store, state *configlog.State) error {
 	// A record takes effect only after its timestamp, and a virtual clock does not advance by itself.
-	if k.clock.IsVirtual() {
+	if k.Clock.IsVirtual() {
 		if err := db.Advance(ctx, state.At.Add(calendar.Tick)); err != nil {
 			return err
 		}
@@ -317,7 +317,7 @@ const inheritableItem = "inheritable"
 func (k *Tracker) Inherited(ctx context.Context, now time.Time) (configlog.Epoch, error) {
 	// A flag in the store is set whenever an epoch begins that a new district may have to copy. If the flag is absent,
 	// there is no need to read the districts.
-	_, mayInherit, err := kv.Get[bool](ctx, k.store, kv.Restore, kv.WholeStore, inheritableItem)
+	_, mayInherit, err := kv.Get[bool](ctx, k.Store, kv.Restore, kv.WholeStore, inheritableItem)
 	if err != nil {
 		return configlog.Epoch{}, err
 	}
@@ -326,7 +326,7 @@ func (k *Tracker) Inherited(ctx context.Context, now time.Time) (configlog.Epoch
 	}
 
 	// One unreadable district must not prevent the creation of other districts.
-	districts, err := k.districts.Logs(ctx)
+	districts, err := k.Districts.Logs(ctx)
 	if _, err := directory.Missing(err); err != nil {
 		return configlog.Epoch{}, err
 	}
@@ -335,7 +335,7 @@ func (k *Tracker) Inherited(ctx context.Context, now time.Time) (configlog.Epoch
 	allLostLately := true
 	allAwaitApproval := true
 	for _, district := range districts {
-		meta, err := k.districts.Metadata(ctx, district)
+		meta, err := k.Districts.Metadata(ctx, district)
 		if err != nil { // skip an unreadable district
 			continue
 		}
@@ -350,14 +350,14 @@ func (k *Tracker) Inherited(ctx context.Context, now time.Time) (configlog.Epoch
 		allAwaitApproval = allAwaitApproval && !meta.UnapprovedSince.IsZero()
 		// If there is nothing to inherit, clear the flag so that later calls skip the search.
 		if !allLostLately && !allAwaitApproval {
-			return configlog.Epoch{}, kv.Restore.Delete(ctx, k.store, kv.WholeStore, inheritableItem)
+			return configlog.Epoch{}, kv.Restore.Delete(ctx, k.Store, kv.WholeStore, inheritableItem)
 		}
 	}
 	if model == "" { // there are no other districts, or all are relocated or unreadable
 		return configlog.Epoch{}, nil
 	}
 
-	state, err := k.configLogs.Peek(ctx, model)
+	state, err := k.ConfigLogs.Peek(ctx, model)
 	if err != nil {
 		return configlog.Epoch{}, err
 	}

@@ -61,7 +61,7 @@ func (k *Tracker) finishRestore(ctx context.Context) error {
 // history that the districts have yet to record. actOnRestoreItem records that epoch in every district, and then clears
 // the node's caches. It returns store.ErrNotFound if the store has no such mark.
 func (k *Tracker) actOnRestoreItem(ctx context.Context) error {
-	epoch, err := ReadRestoreItem(ctx, k.store, time.Minute)
+	epoch, err := ReadRestoreItem(ctx, k.Store, time.Minute)
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func (k *Tracker) actOnRestoreItem(ctx context.Context) error {
 	}
 
 	k.isOwed.Store(true)
-	err = k.beginEpochs(ctx, k.store, epoch)
+	err = k.beginEpochs(ctx, k.Store, epoch)
 	k.clearCaches() // even after an error, because some districts may have their epoch
 	return err
 }
@@ -91,7 +91,7 @@ func (k *Tracker) FinishOwedRestore(ctx context.Context) error {
 // BeginRestored records the epoch e in districts that have just been restored from a backup. If no names are given, it
 // does so in all districts.
 func (k *Tracker) BeginRestored(ctx context.Context, e configlog.Epoch, names ...string) error {
-	return k.beginEpochs(ctx, k.store, e, names...)
+	return k.beginEpochs(ctx, k.Store, e, names...)
 }
 
 // AfterRestore must be called after a backup has been restored into the node's store. It clears the node's caches, and
@@ -99,6 +99,6 @@ func (k *Tracker) BeginRestored(ctx context.Context, e configlog.Epoch, names ..
 // logs, it does that too.
 func (k *Tracker) AfterRestore(ctx context.Context) error {
 	k.clearCaches()
-	k.clock.Distrust() // to the clock, an old backup looks like a long downtime
+	k.Clock.Distrust() // to the clock, an old backup looks like a long downtime
 	return k.finishRestore(ctx)
 }

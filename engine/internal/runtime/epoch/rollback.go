@@ -44,7 +44,7 @@ func (k *Tracker) reconnect(ctx context.Context, db store.Store, rewind store.Re
 	if rewind.Occasion == "" {
 		// Only log an error, so that one failed host does not block the others.
 		if err := k.compare(ctx, db, true); err != nil {
-			health.LogError(ctx, k.log, "cannot compare the logs with what this node has seen", "", err)
+			health.LogError(ctx, k.Log, "cannot compare the logs with what this node has seen", "", err)
 		}
 		// Clear the caches even if no loss was found. The comparison may have failed, or another node may already have
 		// handled the rollback.
@@ -157,7 +157,7 @@ func (k *Tracker) losses(ctx context.Context, db store.Store, isThorough bool) (
 	k.mu.Lock()
 	marks := maps.Clone(k.seen)
 	k.mu.Unlock()
-	cached := k.configLogs.AllCached()
+	cached := k.ConfigLogs.AllCached()
 	if len(cached) == 0 && len(marks) == 0 { // nothing to compare yet
 		return nil, nil
 	}
@@ -237,14 +237,14 @@ func (k *Tracker) CheckConfigLog(ctx context.Context, known *configlog.State) er
 		return nil
 	}
 
-	isStored, err := k.districts.IsStored(ctx, known)
+	isStored, err := k.Districts.IsStored(ctx, known)
 	if err != nil {
 		return err
 	}
 	if isStored {
 		return nil
 	}
-	return k.handleRollback(ctx, k.store, known)
+	return k.handleRollback(ctx, k.Store, known)
 }
 
 // CheckPosition is called after each successful commit, to detect a rollback of the database. If the commit has reused
@@ -269,8 +269,8 @@ func (k *Tracker) CheckPosition(ctx context.Context, known *configlog.State, bef
 	if mark.configLog == nil {
 		return // a concurrent call has taken the mark, and is handling the rollback
 	}
-	if err := k.handleRollback(ctx, k.store, mark.configLog); err != nil {
-		health.LogError(ctx, k.log, "the log is shorter than this node has seen it, and no epoch could be begun", known.District, err)
+	if err := k.handleRollback(ctx, k.Store, mark.configLog); err != nil {
+		health.LogError(ctx, k.Log, "the log is shorter than this node has seen it, and no epoch could be begun", known.District, err)
 	}
 }
 
@@ -331,7 +331,7 @@ func (k *Tracker) handleRollback(ctx context.Context, db store.Store, known *con
 	// [Tracker.Inherited] to give such a district this epoch. Do this last, and only log a failure, because the flag
 	// may be on another host whose outage must not block this district.
 	if err := kv.Restore.Put(ctx, db, kv.WholeStore, inheritableItem, true); err != nil {
-		k.log.ErrorContext(ctx, "an epoch has begun, but a new district may not inherit it",
+		k.Log.ErrorContext(ctx, "an epoch has begun, but a new district may not inherit it",
 			"district", known.District, "error", err)
 	}
 	return nil
@@ -354,7 +354,7 @@ func (db answering) Districts(ctx context.Context, names ...string) ([]store.Dis
 //
 // Errors are ignored, because the scheduler already logs an unreachable store.
 func (k *Tracker) Watch(ctx context.Context, poll time.Duration) {
-	server, isServer := k.store.(store.Server)
+	server, isServer := k.Store.(store.Server)
 	if !isServer {
 		return
 	}
@@ -364,7 +364,7 @@ func (k *Tracker) Watch(ctx context.Context, poll time.Duration) {
 			continue
 		}
 		if polls%pollsPerComparison == 0 {
-			_ = k.compare(ctx, answering{k.store, k.districts}, false)
+			_ = k.compare(ctx, answering{k.Store, k.Districts}, false)
 		}
 	}
 }

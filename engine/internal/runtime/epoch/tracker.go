@@ -52,13 +52,7 @@ type Config struct {
 //
 // A Tracker is safe for concurrent use. Calls of finishRestore are serialised by [Tracker.restoring].
 type Tracker struct {
-	store      store.Store
-	machines   *catalogue.Machines
-	districts  *directory.Districts
-	configLogs *directory.ConfigLogs
-	clock      *clock.Clock
-	log        *slog.Logger
-	caches     *cache.Group
+	Config
 
 	guard   *Guard // the callback for new epochs; nil while detection is off (see [Tracker.Guard])
 	isTrial bool
@@ -74,13 +68,7 @@ type Tracker struct {
 // New returns a Tracker. Call [Tracker.Guard] to turn on the detection of database rollbacks.
 func New(config Config) *Tracker {
 	return &Tracker{
-		store:      config.Store,
-		machines:   config.Machines,
-		districts:  config.Districts,
-		configLogs: config.ConfigLogs,
-		clock:      config.Clock,
-		log:        config.Log,
-		caches:     config.Caches,
+		Config: config,
 	}
 }
 
@@ -97,9 +85,9 @@ type Guard struct {
 // Guard must be called before the node is used.
 func (k *Tracker) Guard(ctx context.Context, guard Guard) error {
 	k.guard = &guard
-	server, isServer := k.store.(store.Server)
+	server, isServer := k.Store.(store.Server)
 	if !isServer {
-		if err := separateCopy(ctx, k.store); err != nil {
+		if err := separateCopy(ctx, k.Store); err != nil {
 			return err
 		}
 		return k.finishRestore(ctx)
@@ -110,7 +98,7 @@ func (k *Tracker) Guard(ctx context.Context, guard Guard) error {
 	}
 	// A backup contains a marker, which finishRestore looks for. If the host that would hold the marker is down, skip
 	// the check so that the node can still start.
-	if _, err := ReadRestoreItem(ctx, k.store, restoreItemWait); errors.Is(err, store.ErrUnavailable) {
+	if _, err := ReadRestoreItem(ctx, k.Store, restoreItemWait); errors.Is(err, store.ErrUnavailable) {
 		return nil
 	}
 	return k.finishRestore(ctx)
@@ -149,14 +137,14 @@ func (k *Tracker) IsOutboundPaused(ctx context.Context, district string) (bool, 
 	isPaused := func(s *configlog.State) bool { return s.HasLeft() || s.AwaitsApproval() }
 	for queue := []string{district}; len(queue) > 0; queue = queue[1:] {
 		name := queue[0]
-		state, err := k.configLogs.Get(ctx, name)
+		state, err := k.ConfigLogs.Get(ctx, name)
 		if err != nil {
 			return true, err
 		}
 
 		// The cached configuration may lack the record that ended the pause.
 		if isPaused(state) {
-			state, err = k.configLogs.Refresh(ctx, name)
+			state, err = k.ConfigLogs.Refresh(ctx, name)
 			if err != nil {
 				return true, err
 			}
@@ -213,5 +201,5 @@ func (k *Tracker) stopWork() {
 // when the database may have been rolled back.
 func (k *Tracker) clearCaches() {
 	k.stopWork()
-	k.caches.Clear()
+	k.Caches.Clear()
 }

@@ -36,7 +36,7 @@ func (m *Monitor) ReportFailure(
 	}
 	m.failures.Add(1)
 	if isNew := recent.add(err); isNew {
-		m.log.ErrorContext(ctx, message, append(attrs, "error", err)...)
+		m.Log.ErrorContext(ctx, message, append(attrs, "error", err)...)
 	}
 }
 

@@ -40,11 +40,7 @@ type Config struct {
 //   - planned: the result of the scheduler's last check of all districts
 //   - probedAt: when a full disk was last tested for free space
 type Monitor struct {
-	store     store.Store
-	directory *directory.Directory
-	log       *slog.Logger
-	localNow  func() time.Time
-	virtual   bool
+	Config
 
 	runs     atomic.Int32 // the number of active scheduler runs; see BeginRun
 	planned  atomic.Pointer[Status]
@@ -61,15 +57,11 @@ type Monitor struct {
 // New returns a Monitor with no recorded failures.
 func New(config Config) *Monitor {
 	return &Monitor{
-		store:     config.Store,
-		directory: config.Directory,
-		log:       config.Log,
-		localNow:  config.LocalNow,
-		virtual:   config.Virtual,
-		awaited:   new(sync.Map),
-		outages:   new(sync.Map),
-		current:   map[stallKey]Stall{},
-		pending:   map[*store.Change]pendingCommit{},
+		Config:  config,
+		awaited: new(sync.Map),
+		outages: new(sync.Map),
+		current: map[stallKey]Stall{},
+		pending: map[*store.Change]pendingCommit{},
 	}
 }
 
@@ -86,7 +78,7 @@ func (m *Monitor) IsRunning() bool { return m.runs.Load() > 0 }
 // CheckVersion returns [store.ErrNewer] if a newer release has migrated the database's schema since this node opened
 // the database.
 func (m *Monitor) CheckVersion(ctx context.Context) error {
-	if versioned, ok := m.store.(store.Versioned); ok {
+	if versioned, ok := m.Store.(store.Versioned); ok {
 		return versioned.CheckVersion(ctx)
 	}
 	return nil
@@ -122,13 +114,13 @@ func (m *Monitor) RecordRound(missing []string, timers map[string]time.Time) {
 }
 
 // RecordOutage notes that reading or writing district has just failed. An empty district means the whole store.
-func (m *Monitor) RecordOutage(district string) { m.outages.Store(district, m.localNow()) }
+func (m *Monitor) RecordOutage(district string) { m.outages.Store(district, m.LocalNow()) }
 
 // HadOutage reports whether district was unreachable at any time within the given period before now.
 func (m *Monitor) HadOutage(district string, within time.Duration) bool {
 	isRecent := func(name string) bool {
 		at, ok := m.outages.Load(name)
-		return ok && m.localNow().Sub(at.(time.Time)) <= within
+		return ok && m.LocalNow().Sub(at.(time.Time)) <= within
 	}
 	return isRecent(district) || isRecent("")
 }

@@ -46,7 +46,7 @@ func (m *Monitor) AwaitCall(unfinished error) (end func()) {
 // Lags returns the background work that has been unfinished for more than a second. That covers the district logs
 // recorded by [Monitor.AwaitReaders], and the job calls recorded by [Monitor.AwaitCall]. It does not access the store.
 func (m *Monitor) Lags() []Stall {
-	now := m.localNow()
+	now := m.LocalNow()
 
 	var lags []Stall
 	for _, value := range m.awaited.Range {

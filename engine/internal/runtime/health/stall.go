@@ -84,12 +84,12 @@ func (m *Monitor) record(key stallKey, took time.Duration, err error) {
 	// then does not end the stall; only ProbeSpace does, when it finds free space.
 	if errors.Is(err, store.ErrNoSpace) {
 		key = stallKey{work: Growing, district: key.district}
-		if m.directory.Host(key.district) == "" {
+		if m.Directory.Host(key.district) == "" {
 			key.district = "" // all districts share one database server, so one stall covers them all
 		}
 	}
 
-	now := m.localNow()
+	now := m.LocalNow()
 	since := now.Add(-took)
 	// Continue the earlier stall only if it is recent. After a long time without attempts, the problem may have gone
 	// away in between.
@@ -165,7 +165,7 @@ func (m *Monitor) endCommitting(district string) {
 		if key.work != Committing || errors.Is(other.Err, store.ErrLocked) {
 			return false
 		}
-		return m.directory.Host(key.district) == m.directory.Host(district)
+		return m.Directory.Host(key.district) == m.Directory.Host(district)
 	})
 }
 
@@ -182,7 +182,7 @@ func (m *Monitor) Stalls() []Stall {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	now := m.localNow()
+	now := m.LocalNow()
 	maps.DeleteFunc(m.current, func(_ stallKey, s Stall) bool { return s.isOver(now) })
 	all := maps.Clone(m.current)
 
@@ -226,7 +226,7 @@ func (m *Monitor) CheckAnswering(district string) error {
 	}
 
 	// Refuse only while background work is running, because nothing else would notice that the server is back.
-	if m.IsRunning() && m.directory.Host(district) != "" {
+	if m.IsRunning() && m.Directory.Host(district) != "" {
 		return directory.Unreachable(district)
 	}
 	return nil
@@ -259,7 +259,7 @@ func (m *Monitor) takeDueProbes() []stallKey {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	isDue := m.virtual || time.Since(m.probedAt) >= spaceProbeInterval
+	isDue := m.Virtual || time.Since(m.probedAt) >= spaceProbeInterval
 	if !isDue {
 		return nil
 	}
@@ -280,8 +280,8 @@ func (m *Monitor) hasSpace(ctx context.Context, district string) bool {
 	filler := make([]byte, spaceProbeBytes)
 	rand.Read(filler) // never fails; the bytes are random so that the database cannot compress them
 
-	if err := kv.Probe.PutBytes(ctx, m.store, district, "", filler); err != nil {
+	if err := kv.Probe.PutBytes(ctx, m.Store, district, "", filler); err != nil {
 		return false
 	}
-	return kv.Probe.Delete(ctx, m.store, district, "") == nil
+	return kv.Probe.Delete(ctx, m.Store, district, "") == nil
 }

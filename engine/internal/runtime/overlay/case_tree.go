@@ -84,7 +84,7 @@ func (t *caseTree) add(ctx context.Context, key store.Key) error {
 		return nil
 	}
 
-	found, err := t.cases.ReadCases(ctx, []store.Key{key})
+	found, err := t.Config.Cases.ReadCases(ctx, []store.Key{key})
 	if err != nil {
 		return err
 	}
@@ -118,7 +118,7 @@ func (t *caseTree) add(ctx context.Context, key store.Key) error {
 		// Check first that the other district is up. If it is not, [Projector.project] recognises this error, and skips
 		// the tree without failing the query.
 		if relative.District != key.District {
-			if err := t.districts.Reach(ctx, relative.District); err != nil {
+			if err := t.Districts.Reach(ctx, relative.District); err != nil {
 				return err
 			}
 		}
@@ -144,7 +144,7 @@ func (t *caseTree) deliver(ctx context.Context) error {
 
 		slices.SortStableFunc(messages, func(a, b scheduler.Message) int { return a.Entry.At.Compare(b.Entry.At) })
 		for i := range messages {
-			if _, err := t.relay.Deliver(ctx, &messages[i]); err != nil {
+			if _, err := t.Relay.Deliver(ctx, &messages[i]); err != nil {
 				return err
 			}
 			if err := t.addRequestedChildren(ctx, &messages[i]); err != nil {
@@ -187,7 +187,7 @@ func (t *caseTree) newMessages(ctx context.Context) (messages []scheduler.Messag
 			return nil, err
 		}
 
-		for rec, err := range t.store.Journal(ctx, sender.key.District, sender.key.Case, sender.delivered) {
+		for rec, err := range t.Store.Journal(ctx, sender.key.District, sender.key.Case, sender.delivered) {
 			if err != nil {
 				return nil, err
 			}
@@ -213,7 +213,7 @@ func (t *caseTree) newMessages(ctx context.Context) (messages []scheduler.Messag
 func (t *caseTree) refresh(ctx context.Context) error {
 	for i := range t.members {
 		m := &t.members[i]
-		row, err := t.cases.CaseRow(ctx, m.key)
+		row, err := t.Config.Cases.CaseRow(ctx, m.key)
 		if err != nil {
 			return err
 		}
@@ -231,12 +231,12 @@ func (t *caseTree) refresh(ctx context.Context) error {
 //
 // If the case's district has been relocated to another database, timers fire only up to the time of the relocation.
 func (t *caseTree) fire(ctx context.Context, m *member, now time.Time) (changed bool, err error) {
-	state, err := t.configLogs.Get(ctx, m.key.District)
+	state, err := t.ConfigLogs.Get(ctx, m.key.District)
 	if err != nil {
 		return false, err
 	}
 	until := state.KnownUntil(now)
-	result, err := t.cases.FireTimers(ctx, m.key, until)
+	result, err := t.Config.Cases.FireTimers(ctx, m.key, until)
 	if err != nil {
 		return false, err
 	}

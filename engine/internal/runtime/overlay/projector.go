@@ -57,14 +57,9 @@ type Config struct {
 //
 // A Projector is safe for concurrent use.
 type Projector struct {
-	store      store.Store
-	districts  *directory.Districts
-	configLogs *directory.ConfigLogs
-	cases      *txn.Cases
-	scheduler  *scheduler.Scheduler
-	relay      *scheduler.Relay
-	until      time.Time
-	past       bool
+	Config
+	until time.Time
+	past  bool
 
 	mu           sync.Mutex
 	done         map[store.Key]bool
@@ -78,12 +73,7 @@ type Projector struct {
 // that was open has to be checked.
 func NewProjector(config Config, until time.Time, isPast bool) *Projector {
 	return &Projector{
-		store:        config.Store,
-		districts:    config.Districts,
-		configLogs:   config.ConfigLogs,
-		cases:        config.Cases,
-		scheduler:    config.Scheduler,
-		relay:        config.Relay,
+		Config:       config,
 		until:        until,
 		past:         isPast,
 		done:         map[store.Key]bool{},
@@ -133,7 +123,7 @@ func (p *Projector) visitWithRelatives(ctx context.Context, page []store.Key, vi
 	for level := page; len(level) > 0; {
 		var next []store.Key
 		for keys := range slices.Chunk(level, txn.PageSize) {
-			cases, err := p.cases.ReadCases(ctx, keys)
+			cases, err := p.Config.Cases.ReadCases(ctx, keys)
 			if err != nil {
 				return err
 			}
@@ -170,7 +160,7 @@ func (p *Projector) newRelatives(ctx context.Context, read *txn.Read, isKnown ma
 		}
 
 		isKnown[key] = true
-		if key.District == own.District || p.districts.Reach(ctx, key.District) == nil {
+		if key.District == own.District || p.Districts.Reach(ctx, key.District) == nil {
 			keys = append(keys, key)
 		}
 	}
@@ -227,7 +217,7 @@ func (p *Projector) prefetchPage(ctx context.Context, page []store.Key) error {
 	for district, ids := range senders {
 		// Discard the result, since the overlay caches it. Ignore damaged values, which should fail only the delivery
 		// that needs them. That delivery reads them again.
-		_, err := p.store.Private(ctx, district, store.Distinct(ids, len(ids)))
+		_, err := p.Store.Private(ctx, district, store.Distinct(ids, len(ids)))
 		if err != nil && !errors.Is(err, store.ErrCorrupt) {
 			return err
 		}
@@ -269,7 +259,7 @@ func (p *Projector) District(ctx context.Context, district string) error {
 func (p *Projector) projectDue(ctx context.Context, district string) error {
 	var after store.PageKey
 	for {
-		due, next, more, err := p.store.Due(ctx, district, after, p.until, txn.PageSize)
+		due, next, more, err := p.Store.Due(ctx, district, after, p.until, txn.PageSize)
 		if err != nil {
 			return err
 		}
@@ -293,7 +283,7 @@ func (p *Projector) projectUndelivered(ctx context.Context, district string) err
 	}
 
 	var senders []uuid.UUID
-	for rec, err := range p.store.Log(ctx, district, delivered) {
+	for rec, err := range p.Store.Log(ctx, district, delivered) {
 		if err != nil {
 			return err
 		}
@@ -312,7 +302,7 @@ func (p *Projector) projectUndelivered(ctx context.Context, district string) err
 // projectUncorrected applies, in memory, the changes to a district's configuration that the scheduler has not yet
 // applied to its cases. For example, a new holiday moves due dates, and a reorganisation reassigns cases.
 func (p *Projector) projectUncorrected(ctx context.Context, district string) error {
-	found, err := p.store.Districts(ctx, district)
+	found, err := p.Store.Districts(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -327,7 +317,7 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 		}
 	}
 
-	state, err := p.configLogs.Refresh(ctx, district)
+	state, err := p.ConfigLogs.Refresh(ctx, district)
 	if p.past && errors.Is(err, directory.ErrNoDistrict) { // the district did not exist yet
 		return nil
 	}
@@ -338,15 +328,15 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 		return nil
 	}
 
-	candidates := p.scheduler.CasesToCorrect
+	candidates := p.Scheduler.CasesToCorrect
 	if p.past { // projectDue has already handled every open case, so only ended cases are left
-		candidates = p.scheduler.CasesToRecount
+		candidates = p.Scheduler.CasesToRecount
 	}
 	for rows, err := range candidates(ctx, state, corrected) {
 		if err != nil {
 			return err
 		}
-		page, err := p.cases.ReadCases(ctx, record.KeysOf(rows))
+		page, err := p.Config.Cases.ReadCases(ctx, record.KeysOf(rows))
 		if err != nil {
 			return err
 		}
@@ -371,7 +361,7 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 // cases. The value is read once per query. It is 0 if the district does not exist, or if the query is about a past
 // time.
 func (p *Projector) deliveredUpTo(ctx context.Context, district string) (int64, error) {
-	found, err := p.store.Districts(ctx, district)
+	found, err := p.Store.Districts(ctx, district)
 	if err != nil {
 		return 0, err
 	}

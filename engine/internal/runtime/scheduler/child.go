@@ -99,11 +99,11 @@ const promptDelivery = time.Hour
 //
 // Queries and simulations have no outages, so they always get the time of sending.
 func (co *Relay) arrivalOf(ctx context.Context, msg *Message) (time.Time, error) {
-	if co.instantDelivery || co.clock.IsVirtual() {
+	if co.InstantDelivery || co.Clock.IsVirtual() {
 		return msg.Entry.At, nil
 	}
 
-	now, err := co.clock.Now(ctx)
+	now, err := co.Clock.Now(ctx)
 	if err != nil {
 		return time.Time{}, err
 	}
@@ -115,7 +115,7 @@ func (co *Relay) arrivalOf(ctx context.Context, msg *Message) (time.Time, error)
 
 // caseExists reports whether the case is in the store. An ended case counts too.
 func (co *Relay) caseExists(ctx context.Context, key store.Key) (bool, error) {
-	if _, err := co.cases.CaseRow(ctx, key); err != nil {
+	if _, err := co.Cases.CaseRow(ctx, key); err != nil {
 		return false, ignoreNotFound(err)
 	}
 	return true, nil
@@ -142,7 +142,7 @@ func (co *Relay) handleUnopenedRequest(
 	// by hand. A request with AtDesk set was already meant to be answered that way, so it has no such fallback.
 	end.IsDeclined = req.AtDesk == ""
 	cmd := &decider.Command{Event: journal.EventChildEnded, Actor: journal.Engine, End: end}
-	return co.cases.Send(ctx, msg.From, cmd, msg.Entry.At, nil)
+	return co.Cases.Send(ctx, msg.From, cmd, msg.Entry.At, nil)
 }
 
 // checkFailedOpening decides what to do after an attempt to open a child case has failed. The failure parameter is that
@@ -167,7 +167,7 @@ func (co *Relay) checkFailedOpening(ctx context.Context, parent, child store.Key
 		return false, failure
 	}
 
-	co.log.WarnContext(ctx, "cannot open a child case",
+	co.Log.WarnContext(ctx, "cannot open a child case",
 		"district", parent.District, "case", parent.Case.String(), "child", child.Case.String(), "reason", failure)
 	return false, nil
 }
@@ -180,7 +180,7 @@ func (co *Relay) checkFailedOpening(ctx context.Context, parent, child store.Key
 func (co *Relay) createChild(
 	ctx context.Context, parentKey store.Key, req *journal.ChildRequest, opening txn.Target,
 ) error {
-	parent, err := co.cases.ReadCase(ctx, parentKey)
+	parent, err := co.Cases.ReadCase(ctx, parentKey)
 	if err != nil {
 		return err
 	}
@@ -192,7 +192,7 @@ func (co *Relay) createChild(
 
 	// The request holds only hashes of personal data. Load the parent's values, so that Execute can copy them to the
 	// child.
-	private, err := store.PrivateOf(ctx, co.store, parentKey.District, parentKey.Case)
+	private, err := store.PrivateOf(ctx, co.Store, parentKey.District, parentKey.Case)
 	if err != nil {
 		return err
 	}
@@ -200,7 +200,7 @@ func (co *Relay) createChild(
 	if err != nil {
 		return err
 	}
-	state, err := co.configLogs.Recent(ctx, parentKey.District)
+	state, err := co.ConfigLogs.Recent(ctx, parentKey.District)
 	if err != nil {
 		return err
 	}
@@ -254,7 +254,7 @@ func (co *Relay) createChild(
 		}
 	}
 
-	result, err := co.cases.Execute(ctx, opening, cmd, private)
+	result, err := co.Cases.Execute(ctx, opening, cmd, private)
 	if err != nil {
 		return err
 	}
@@ -270,16 +270,16 @@ func (co *Relay) createChild(
 //
 // A failure is only logged, because the message has been delivered. The case then catches up with its next entry.
 func (co *Relay) catchUp(ctx context.Context, opening txn.Target) {
-	if co.instantDelivery { // a query applies the changes itself, in order of time with the remaining messages
+	if co.InstantDelivery { // a query applies the changes itself, in order of time with the remaining messages
 		return
 	}
 
-	state, err := co.configLogs.Recent(ctx, opening.District)
+	state, err := co.ConfigLogs.Recent(ctx, opening.District)
 	if err == nil && !state.Timeline.NextChange(opening.At).IsZero() {
-		_, err = co.cases.Execute(ctx, txn.Target{Key: opening.Key, At: state.ChangedAt}, nil, nil)
+		_, err = co.Cases.Execute(ctx, txn.Target{Key: opening.Key, At: state.ChangedAt}, nil, nil)
 	}
 	if err != nil {
-		co.log.WarnContext(ctx, "cannot adjust a new case to its district's changes",
+		co.Log.WarnContext(ctx, "cannot adjust a new case to its district's changes",
 			"district", opening.District, "case", opening.Case.String(), "error", err)
 	}
 }
@@ -324,7 +324,7 @@ func (co *Relay) notifyChild(ctx context.Context, msg *Message, notice *journal.
 		cmd.Request.Due = msg.Entry.Request.Due
 	case notice.Reopens:
 		cmd.Event = journal.EventParentReopened
-		if err := co.cases.Send(ctx, child, cmd, msg.Entry.At, nil); err != nil {
+		if err := co.Cases.Send(ctx, child, cmd, msg.Entry.At, nil); err != nil {
 			return ignoreNotFound(err)
 		}
 		// The parent stopped forwarding corrections of its data when it no longer needed the child. Send the missed
@@ -338,7 +338,7 @@ func (co *Relay) notifyChild(ctx context.Context, msg *Message, notice *journal.
 			return ignoreNotFound(err)
 		}
 	}
-	return ignoreNotFound(co.cases.Send(ctx, child, cmd, msg.Entry.At, nil))
+	return ignoreNotFound(co.Cases.Send(ctx, child, cmd, msg.Entry.At, nil))
 }
 
 // notifyParent delivers a message from a child case to its parent. The message says that the child has ended, that it
@@ -347,7 +347,7 @@ func (co *Relay) notifyChild(ctx context.Context, msg *Message, notice *journal.
 // It reports false if there is nothing to deliver: the case has no parent, or the transition that ended the case has
 // since been undone.
 func (co *Relay) notifyParent(ctx context.Context, msg *Message) (acted bool, err error) {
-	loaded, err := co.cases.ReadCase(ctx, msg.From)
+	loaded, err := co.Cases.ReadCase(ctx, msg.From)
 	// If a damaged case has no parent to notify, there is no need to wait for its repair.
 	if errors.Is(err, store.ErrCorrupt) && co.hasNoParent(ctx, msg.From) {
 		return false, nil
@@ -381,7 +381,7 @@ func (co *Relay) notifyParent(ctx context.Context, msg *Message) (acted bool, er
 		cmd.Event = journal.EventChildEnded
 		cmd.End = childEndOf(child, entry)
 		// The parent stores its own copies of the personal data that the child returns.
-		private, err = store.PrivateOf(ctx, co.store, msg.From.District, msg.From.Case)
+		private, err = store.PrivateOf(ctx, co.Store, msg.From.District, msg.From.Case)
 		if err != nil {
 			return false, err
 		}
@@ -390,7 +390,7 @@ func (co *Relay) notifyParent(ctx context.Context, msg *Message) (acted bool, er
 		cmd.Reply = &decider.NoticeReply{Case: child.ID, Event: entry.Child.Event}
 	}
 
-	send := func(ctx context.Context) error { return co.cases.Send(ctx, parent, cmd, entry.At, private) }
+	send := func(ctx context.Context) error { return co.Cases.Send(ctx, parent, cmd, entry.At, private) }
 	return true, co.inDistrict(ctx, msg, parent.District, send)
 }
 
@@ -398,7 +398,7 @@ func (co *Relay) notifyParent(ctx context.Context, msg *Message) (acted bool, er
 // cannot be read. It looks at the case number instead, because a child's number is derived from its parent's. It
 // returns false if the number cannot be read either.
 func (co *Relay) hasNoParent(ctx context.Context, key store.Key) bool {
-	number, err := co.cases.Number(ctx, key)
+	number, err := co.Cases.Number(ctx, key)
 	if err != nil {
 		return false
 	}
@@ -433,7 +433,7 @@ func childEndOf(child *casefile.Case, ending *journal.Entry) *decider.ChildEnd {
 // see [decider.PassOn]. It reports whether the correction concerns any such case, even a child that has not been opened
 // yet.
 func (co *Relay) passOnCorrection(ctx context.Context, msg *Message) (acted bool, err error) {
-	loaded, err := co.cases.ReadCase(ctx, msg.From)
+	loaded, err := co.Cases.ReadCase(ctx, msg.From)
 	if err != nil {
 		return false, err
 	}
@@ -462,7 +462,7 @@ func (co *Relay) passOnCorrection(ctx context.Context, msg *Message) (acted bool
 // It reports whether the case has children in its own district. A failure in one child does not stop the others, and
 // the call is idempotent. Children that are requested later inherit the exclusion when they are opened.
 func (co *Relay) PassExclusion(ctx context.Context, from store.Key, e *journal.Entry) (acted bool, err error) {
-	loaded, err := co.cases.ReadCase(ctx, from)
+	loaded, err := co.Cases.ReadCase(ctx, from)
 	if err != nil {
 		return false, err
 	}
@@ -486,7 +486,7 @@ func (co *Relay) PassExclusion(ctx context.Context, from store.Key, e *journal.E
 // continues with the descendants even if the write to the child fails. It does nothing if the child was never opened.
 func (co *Relay) excludeFromChild(ctx context.Context, child store.Key, e *journal.Entry) error {
 	cmd := &decider.Command{Event: journal.EventExclude, Actor: journal.Parent, Officer: e.Officer}
-	sendErr := co.cases.Send(ctx, child, cmd, e.At, nil)
+	sendErr := co.Cases.Send(ctx, child, cmd, e.At, nil)
 	_, passErr := co.PassExclusion(ctx, child, e)
 	return errors.Join(ignoreNotFound(sendErr), ignoreNotFound(passErr))
 }
@@ -494,7 +494,7 @@ func (co *Relay) excludeFromChild(ctx context.Context, child store.Key, e *journ
 // fetchMissedCorrections is called when an ended case has been reopened. An ended case accepts no data corrections from
 // its parent or children, so their corrections are sent to it again now. It reports whether any corrections were sent.
 func (co *Relay) fetchMissedCorrections(ctx context.Context, msg *Message) (acted bool, err error) {
-	reopened, err := co.cases.ReadCase(ctx, msg.From)
+	reopened, err := co.Cases.ReadCase(ctx, msg.From)
 	if err != nil {
 		return false, err
 	}
@@ -525,11 +525,11 @@ func (co *Relay) fetchMissedCorrections(ctx context.Context, msg *Message) (acte
 func (co *Relay) sendCorrections(
 	ctx context.Context, from, to store.Key, last int64, notBefore time.Time,
 ) (sent bool, err error) {
-	sender, err := co.cases.ReadCase(ctx, from)
+	sender, err := co.Cases.ReadCase(ctx, from)
 	if err != nil {
 		return false, ignoreNotFound(err)
 	}
-	if _, err := co.cases.CaseRow(ctx, to); err != nil {
+	if _, err := co.Cases.CaseRow(ctx, to); err != nil {
 		return false, ignoreNotFound(err)
 	}
 
@@ -545,7 +545,7 @@ func (co *Relay) sendCorrections(
 	if err != nil {
 		return false, err
 	}
-	private, err := store.PrivateOf(ctx, co.store, from.District, from.Case)
+	private, err := store.PrivateOf(ctx, co.Store, from.District, from.Case)
 	if err != nil {
 		return false, err
 	}
@@ -568,7 +568,7 @@ func (co *Relay) sendCorrections(
 			}
 
 			cmd := passed.Command()
-			if err := co.cases.Send(ctx, to, cmd, calendar.Later(correction.At, notBefore), private); err != nil {
+			if err := co.Cases.Send(ctx, to, cmd, calendar.Later(correction.At, notBefore), private); err != nil {
 				return sent, err
 			}
 			sent = true
@@ -580,7 +580,7 @@ func (co *Relay) sendCorrections(
 // corrections returns the journal entries that record corrections of a case's data, up to and including the given
 // sequence number.
 func (co *Relay) corrections(ctx context.Context, k store.Key, last int64) (found []journal.Entry, err error) {
-	_, err = txn.WalkJournal(ctx, co.store, k, last, func(e *journal.Entry) error {
+	_, err = txn.WalkJournal(ctx, co.Store, k, last, func(e *journal.Entry) error {
 		if e.HasEffect(journal.ReplacesValues) {
 			found = append(found, *e)
 		}

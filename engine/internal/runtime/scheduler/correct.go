@@ -33,8 +33,8 @@ func (s *Scheduler) Correct(ctx context.Context, district string, now time.Time)
 	if err != nil {
 		return adjustments, err
 	}
-	if state := s.configLogs.Cached(district); state != nil {
-		s.districts.SaveMetadata(ctx, state)
+	if state := s.ConfigLogs.Cached(district); state != nil {
+		s.Districts.SaveMetadata(ctx, state)
 	}
 	return adjustments, nil
 }
@@ -47,7 +47,7 @@ func (s *Scheduler) Correct(ctx context.Context, district string, now time.Time)
 func (s *Scheduler) correct(
 	ctx context.Context, w *districtWorker, now time.Time,
 ) (adjustments []Adjustment, err error) {
-	state, err := s.configLogs.Refresh(ctx, w.district)
+	state, err := s.ConfigLogs.Refresh(ctx, w.district)
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +74,7 @@ func (s *Scheduler) correct(
 
 	// Advance the cursor past all records. Any new record makes the stored metadata outdated, so store it again.
 	if reader.Value() < state.Position {
-		s.districts.SaveMetadata(ctx, state)
+		s.Districts.SaveMetadata(ctx, state)
 		if err := reader.MoveTo(ctx, state.Position); err != nil {
 			return adjustments, err
 		}
@@ -114,7 +114,7 @@ func (s *Scheduler) CasesToCorrect(
 	return func(yield func([]store.Row, error) bool) {
 		query := store.Query{District: state.District, Status: store.Open, Limit: txn.PageSize}
 		for {
-			rows, err := s.store.List(ctx, query)
+			rows, err := s.Store.List(ctx, query)
 			if err != nil {
 				yield(rows, err)
 				return
@@ -173,7 +173,7 @@ func (s *Scheduler) CasesToRecount(
 		// endedSince may return too many cases, so drop those that are open or last changed before the corrected day.
 		isUnaffected := func(row store.Row) bool { return row.Outcome == "" || row.At.Before(since) }
 		for page := range slices.Chunk(candidates, txn.PageSize) {
-			rows, err := s.store.Rows(ctx, page)
+			rows, err := s.Store.Rows(ctx, page)
 			if err != nil {
 				yield(nil, err)
 				return
@@ -191,7 +191,7 @@ func (s *Scheduler) CasesToRecount(
 func (s *Scheduler) endedSince(ctx context.Context, district string, since time.Time) ([]store.Key, error) {
 	// Read the unsummarised cases before the summaries, so that a case which is summarised in between is not missed.
 	// Such a case may be found twice.
-	ids, err := s.summaries.Unsummarised(ctx, district)
+	ids, err := s.Summaries.Unsummarised(ctx, district)
 	if err != nil {
 		return nil, err
 	}
@@ -202,7 +202,7 @@ func (s *Scheduler) endedSince(ctx context.Context, district string, since time.
 		Changed:  store.TimeRange{From: since},
 		Order:    store.ByChange,
 	}
-	for row, err := range store.AllSummaries(ctx, s.store, query) {
+	for row, err := range store.AllSummaries(ctx, s.Store, query) {
 		if err != nil {
 			return nil, err
 		}
@@ -234,13 +234,13 @@ func (s *Scheduler) correctCases(
 			return all, errors.Join(caseErrs.Join(), err)
 		}
 
-		page, err := s.cases.ReadCases(ctx, record.KeysOf(rows))
+		page, err := s.Cases.ReadCases(ctx, record.KeysOf(rows))
 		if err != nil {
 			return all, errors.Join(caseErrs.Join(), err)
 		}
 
 		byRow := make([][]Adjustment, len(rows))
-		concurrent.Each(len(rows), s.clock.Parallelism(maxParallelCases), func(i int) {
+		concurrent.Each(len(rows), s.Clock.Parallelism(maxParallelCases), func(i int) {
 			adjustments, err := s.correctCase(ctx, &page[i], state, now, w.fence)
 			if err != nil {
 				caseErrs.Add(fmt.Errorf("case %s: %w", rows[i].Case, err))
@@ -273,6 +273,6 @@ func (s *Scheduler) correctCase(
 
 	// Without a command, Execute writes only what is due, which includes configuration changes.
 	target := txn.Target{Key: record.KeyOf(&read.Row), At: now, Fence: fence}
-	result, err := s.cases.Execute(ctx, target, nil, nil)
+	result, err := s.Cases.Execute(ctx, target, nil, nil)
 	return Adjustments(read.Machine, &read.Row, read.Case, result.Entries, time.Time{}), err
 }

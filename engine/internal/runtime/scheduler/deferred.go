@@ -32,7 +32,7 @@ func (co *Relay) openWritten(ctx context.Context, msg *Message, req *journal.Chi
 	if err != nil {
 		return time.Time{}, err
 	}
-	opened, err := co.cases.ReadCase(ctx, key)
+	opened, err := co.Cases.ReadCase(ctx, key)
 	if err == nil { // the message has already been delivered
 		return opened.Case.Opened, nil
 	}
@@ -48,7 +48,7 @@ func (co *Relay) openWritten(ctx context.Context, msg *Message, req *journal.Chi
 	// Within one district, try the cached configuration first, which usually saves a read. Do not trust the cache for
 	// another district, which may since have withdrawn its consent to take the child.
 	if req.District == msg.From.District {
-		at, err := co.openWhenAccepted(ctx, child, co.configLogs.Get)
+		at, err := co.openWhenAccepted(ctx, child, co.ConfigLogs.Get)
 		if err != nil {
 			return time.Time{}, err
 		}
@@ -58,7 +58,7 @@ func (co *Relay) openWritten(ctx context.Context, msg *Message, req *journal.Chi
 	}
 
 	if co.CatchUp != nil {
-		now, err := co.clock.Now(ctx)
+		now, err := co.Clock.Now(ctx)
 		if err != nil {
 			return time.Time{}, err
 		}
@@ -173,10 +173,10 @@ func (co *Relay) acceptedFrom(
 // During a read-only query, the relay only simulates the opening in memory. It then accepts a recently cached
 // configuration, to avoid reading the store for each of many children.
 func (co *Relay) configLogReader() directory.ConfigLogReader {
-	if co.instantDelivery {
-		return co.configLogs.Recent
+	if co.InstantDelivery {
+		return co.ConfigLogs.Recent
 	}
-	return co.configLogs.Refresh
+	return co.ConfigLogs.Refresh
 }
 
 // firstAcceptance returns the earliest time at which a district has a usable version of a child case's procedure. The
@@ -214,7 +214,7 @@ func (co *Relay) firstAcceptance(
 // it. Otherwise it returns the zero time, and asks the scheduler to retry the district's waiting children when the time
 // comes.
 func (co *Relay) ifReached(ctx context.Context, district string, at time.Time) (time.Time, error) {
-	now, err := co.clock.Now(ctx)
+	now, err := co.Clock.Now(ctx)
 	if err != nil {
 		return time.Time{}, err
 	}
@@ -246,7 +246,7 @@ func (co *Relay) openOrDefer(ctx context.Context, msg *Message, req *journal.Chi
 	}
 
 	deferred := deferredChild{District: msg.From.District, Case: msg.From.Case, Seq: msg.Entry.Seq}
-	err = kv.Child.Put(ctx, co.store, req.District, req.ID, deferred)
+	err = kv.Child.Put(ctx, co.Store, req.District, req.ID, deferred)
 	// This code also runs during queries, when the store is read-only. The query must not fail, and simply sees no
 	// child yet.
 	if errors.Is(err, store.ErrReadOnly) {
@@ -265,7 +265,7 @@ func (co *Relay) openOrDefer(ctx context.Context, msg *Message, req *journal.Chi
 // now accepts are opened, and removed from the waiting list in [kv.Child]. A failure in one child does not stop the
 // others.
 func (co *Relay) openDeferredChildren(ctx context.Context, district string) error {
-	items, err := kv.Child.Items(ctx, co.store, district)
+	items, err := kv.Child.Items(ctx, co.Store, district)
 	if err != nil {
 		return err
 	}
@@ -289,7 +289,7 @@ func (co *Relay) openDeferredChild(ctx context.Context, item store.Item) error {
 	i := slices.IndexFunc(requests, func(req journal.ChildRequest) bool { return req.ID == item.Name })
 	// A restore of the parent's district may have lost the request but not the item. There is then nothing to open.
 	if i < 0 {
-		return kv.Child.Delete(ctx, co.store, item.District, item.Name)
+		return kv.Child.Delete(ctx, co.Store, item.District, item.Name)
 	}
 	return co.completeDeferred(ctx, msg, &requests[i])
 }
@@ -310,7 +310,7 @@ func (co *Relay) completeDeferred(ctx context.Context, msg *Message, req *journa
 	if err := co.redeliver(ctx, msg, req, at); err != nil {
 		return err
 	}
-	return kv.Child.Delete(ctx, co.store, req.District, req.ID)
+	return kv.Child.Delete(ctx, co.Store, req.District, req.ID)
 }
 
 // readDeferredRequest loads the journal entry in which a parent case requested a child case. The item must hold a
@@ -323,7 +323,7 @@ func (co *Relay) readDeferredRequest(ctx context.Context, item store.Item) (*Mes
 	}
 
 	msg := &Message{From: store.Key{District: deferred.District, Case: deferred.Case}}
-	for rec, err := range co.store.Journal(ctx, deferred.District, deferred.Case, deferred.Seq-1) {
+	for rec, err := range co.Store.Journal(ctx, deferred.District, deferred.Case, deferred.Seq-1) {
 		if err != nil {
 			return nil, err
 		}
@@ -347,7 +347,7 @@ func (co *Relay) redeliver(ctx context.Context, msg *Message, req *journal.Child
 	if err != nil {
 		return err
 	}
-	caseJournal, err := co.cases.ReadJournal(ctx, msg.From)
+	caseJournal, err := co.Cases.ReadJournal(ctx, msg.From)
 	if err != nil {
 		return err
 	}
@@ -389,7 +389,7 @@ func (co *Relay) redeliver(ctx context.Context, msg *Message, req *journal.Child
 // had not adopted their procedure. It also resets the schedule for the next attempt. Call it when
 // [districtWorker.childrenAreDue] reports true.
 func (s *Scheduler) retryChildren(ctx context.Context, w *districtWorker, now time.Time) error {
-	state, err := s.configLogs.Refresh(ctx, w.district)
+	state, err := s.ConfigLogs.Refresh(ctx, w.district)
 	if err != nil {
 		return err
 	}

@@ -86,7 +86,7 @@ func (s *Scheduler) deliverPage(
 	}
 
 	firstFailures := worker.delivery.FirstFailures()
-	concurrent.Each(len(cases), s.clock.Parallelism(maxParallelCases), func(i int) {
+	concurrent.Each(len(cases), s.Clock.Parallelism(maxParallelCases), func(i int) {
 		id := cases[i]
 		s.deliverInOrder(ctx, store.Key{District: worker.district, Case: id}, byCase[id], firstFailures)
 	})
@@ -165,7 +165,7 @@ func (s *Scheduler) deliverRecord(
 
 	// If this entry opens a case that was transferred here, store a link to it in the district that it came from. That
 	// district may be slow, so use a timeout. Deliver cannot store the link, because read-only queries call it too.
-	updateLinks := func(ctx context.Context) error { return s.cases.UpdateLinks(ctx, from, &entry) }
+	updateLinks := func(ctx context.Context) error { return s.Cases.UpdateLinks(ctx, from, &entry) }
 	return acted, s.relay.withTimeout(ctx, updateLinks)
 }
 
@@ -175,7 +175,7 @@ func (s *Scheduler) deliverRecord(
 // It is needed with a virtual clock, where a command can move the time forward. No background work runs during that
 // jump, so the command would otherwise see children that are out of date.
 func (s *Scheduler) FireDescendants(ctx context.Context, key store.Key, now time.Time) error {
-	children, err := s.cases.Children(ctx, key)
+	children, err := s.Cases.Children(ctx, key)
 	if err != nil {
 		return ignoreNotFound(err)
 	}
@@ -191,7 +191,7 @@ func (s *Scheduler) FireDescendants(ctx context.Context, key store.Key, now time
 
 		// If the child has been requested but not opened, deliver the parent's messages to open it. Other errors can be
 		// ignored here, because the recursive call reads the row again.
-		if _, err := s.cases.CaseRow(ctx, child); errors.Is(err, store.ErrNotFound) {
+		if _, err := s.Cases.CaseRow(ctx, child); errors.Is(err, store.ErrNotFound) {
 			if err := s.deliverAll(ctx, key.District); err != nil {
 				return err
 			}
@@ -206,7 +206,7 @@ func (s *Scheduler) FireDescendants(ctx context.Context, key store.Key, now time
 			return err
 		}
 		// The child still does not exist if its district has not accepted it yet.
-		if _, err := s.cases.FireTimers(ctx, child, now); ignoreNotFound(err) != nil {
+		if _, err := s.Cases.FireTimers(ctx, child, now); ignoreNotFound(err) != nil {
 			return err
 		}
 		if err := s.deliverAll(ctx, child.District); err != nil {

@@ -48,9 +48,9 @@ func (s *Scheduler) AddJob(job Job) { s.jobs = append(s.jobs, job) }
 // allJobs returns the built-in recurring jobs, followed by those registered with [Scheduler.AddJob], in order.
 func (s *Scheduler) allJobs() []Job {
 	return append([]Job{
-		{Name: "probe", Do: s.directory.Probe, BeforeCases: true},
-		{Name: "space", Do: s.health.ProbeSpace, BeforeCases: true},
-		{Name: "attachments", Do: s.cases.RemoveUnusedUploads},
+		{Name: "probe", Do: s.Directory.Probe, BeforeCases: true},
+		{Name: "space", Do: s.Health.ProbeSpace, BeforeCases: true},
+		{Name: "attachments", Do: s.Cases.RemoveUnusedUploads},
 	}, s.jobs...)
 }
 
@@ -73,11 +73,11 @@ func (s *Scheduler) repeat(ctx context.Context, job Job, poll time.Duration) {
 		calls.Go(func() {
 			defer func() { <-slots }()
 			// Register the call with the health monitor first, because a call that hangs would never report a failure.
-			end := s.health.AwaitCall(unfinished)
+			end := s.Health.AwaitCall(unfinished)
 			defer end()
 
 			err := job.doUntilDone(ctx)
-			s.health.ReportFailure(ctx, &failures, "", err, "a background job failed", "job", job.Name)
+			s.Health.ReportFailure(ctx, &failures, "", err, "a background job failed", "job", job.Name)
 		})
 
 		select {

@@ -36,14 +36,14 @@ func (s *Scheduler) runLoop(ctx context.Context, poll time.Duration) {
 	defer s.releaseLeases(context.WithoutCancel(ctx))
 	state := loop{
 		Scheduler: s,
-		slots:     make(chan struct{}, s.clock.Parallelism(maxSlowDistricts)),
-		workSlots: make(concurrent.WorkSlots, s.clock.Parallelism(maxBusyDistricts)),
+		slots:     make(chan struct{}, s.Clock.Parallelism(maxSlowDistricts)),
+		workSlots: make(concurrent.WorkSlots, s.Clock.Parallelism(maxBusyDistricts)),
 		worked:    concurrent.NewSignal(),
 	}
 	defer state.running.Wait()
 
 	planned := concurrent.NewSignal()
-	state.running.Go(func() { s.subscriptions.Run(ctx, planned) })
+	state.running.Go(func() { s.Subscriptions.Run(ctx, planned) })
 
 	var pollAt time.Time
 	isFollowUp := false
@@ -76,11 +76,11 @@ func (s *Scheduler) runLoop(ctx context.Context, poll time.Duration) {
 // realNow returns the current time, for calculating how long the background loop should sleep. It reports false if the
 // clock cannot be read, or if it is a virtual clock, which does not advance during a sleep.
 func (s *Scheduler) realNow(ctx context.Context) (now time.Time, ok bool) {
-	now, err := s.clock.Now(ctx)
+	now, err := s.Clock.Now(ctx)
 	if err != nil {
 		return time.Time{}, false
 	}
-	return now, !s.clock.IsVirtual()
+	return now, !s.Clock.IsVirtual()
 }
 
 // loop holds the state of one call of [Scheduler.runLoop], the background loop that starts work in districts. Two
@@ -107,7 +107,7 @@ func (l *loop) round(ctx context.Context, isFollowUp bool) time.Time {
 	// Continue after an error, because todo still lists any districts that could be read.
 	todo, nextTimer, err := l.plan(ctx, l.summaryPause())
 	if !clock.IsUntrusted(err) { // the clock itself logs that it is untrusted
-		l.health.ReportFailure(ctx, &l.failures, "", err, "cannot read the pending background work")
+		l.Health.ReportFailure(ctx, &l.failures, "", err, "cannot read the pending background work")
 	}
 
 	for _, w := range todo {
@@ -150,7 +150,7 @@ func (l *loop) workIn(ctx context.Context, w *districtWorker) {
 	// finished, so that the loop reads this district's next timer. If other districts are still queued, they will
 	// signal when they finish.
 	if again {
-		l.wakeup.Raise()
+		l.Wakeup.Raise()
 	} else if l.queued.Load() == 0 {
 		l.worked.Raise()
 	}
@@ -189,7 +189,7 @@ func (s *Scheduler) runDistrictsThenHandlers(ctx context.Context, summaryLag tim
 		return true, err
 	}
 
-	handled, handlerErr := s.subscriptions.RunOnce(ctx)
+	handled, handlerErr := s.Subscriptions.RunOnce(ctx)
 	err = errors.Join(err, handlerErr)
 	if handlerErr != nil {
 		return false, err
@@ -212,7 +212,7 @@ func (s *Scheduler) runDistricts(ctx context.Context, summaryLag time.Duration) 
 
 	progressed := make([]bool, len(todo))
 	errs := make([]error, len(todo))
-	concurrent.Each(len(todo), s.clock.Parallelism(maxBusyDistricts), func(i int) {
+	concurrent.Each(len(todo), s.Clock.Parallelism(maxBusyDistricts), func(i int) {
 		w := todo[i]
 		w.working.Lock()
 		defer w.working.Unlock()
@@ -234,7 +234,7 @@ func (s *Scheduler) NextWork(ctx context.Context) (time.Time, error) {
 	if _, err := directory.Missing(planErr); err != nil {
 		return time.Time{}, err
 	}
-	now, err := s.clock.Now(ctx)
+	now, err := s.Clock.Now(ctx)
 	if err != nil {
 		return time.Time{}, err
 	}
@@ -255,16 +255,16 @@ func (s *Scheduler) NextWork(ctx context.Context) (time.Time, error) {
 func (s *Scheduler) plan(
 	ctx context.Context, summaryLag time.Duration,
 ) (todo []*districtWorker, nextTimer time.Time, err error) {
-	now, err := s.clock.Now(ctx)
+	now, err := s.Clock.Now(ctx)
 	if err != nil {
-		s.health.RecordOutage("")
+		s.Health.RecordOutage("")
 		return nil, time.Time{}, err
 	}
-	heads, readErr := s.districts.Logs(ctx)
+	heads, readErr := s.Districts.Logs(ctx)
 	missing, err := directory.Missing(readErr)
 	if err != nil { // nothing could be read, so report all known districts as missing
-		s.health.RecordRound(s.directory.LastNames(), nil)
-		s.health.RecordOutage("")
+		s.Health.RecordRound(s.Directory.LastNames(), nil)
+		s.Health.RecordOutage("")
 		return nil, time.Time{}, err
 	}
 
@@ -275,7 +275,7 @@ func (s *Scheduler) plan(
 
 	dueTimers := map[string]time.Time{}
 	for _, head := range heads {
-		s.health.RecordRead(head.Name, nil)
+		s.Health.RecordRead(head.Name, nil)
 		if head.MayHaveDue(now) { // the health status shows how long a due timer has been waiting
 			dueTimers[head.Name] = head.NextSweep
 		}
@@ -295,10 +295,10 @@ func (s *Scheduler) plan(
 		}
 	}
 
-	s.health.RecordRound(missing, dueTimers)
+	s.Health.RecordRound(missing, dueTimers)
 	for _, name := range missing {
-		s.health.RecordRead(name, readErr)
-		s.health.RecordOutage(name)
+		s.Health.RecordRead(name, readErr)
+		s.Health.RecordOutage(name)
 	}
 	return todo, nextTimer, readErr
 }
@@ -315,7 +315,7 @@ func (s *Scheduler) workUnderLease(ctx context.Context, w *districtWorker) (agai
 		w.fence = 0
 		return again
 	}
-	s.health.ReportFailure(ctx, &w.failures, w.district, err, "background work failed")
+	s.Health.ReportFailure(ctx, &w.failures, w.district, err, "background work failed")
 	return again
 }
 
@@ -342,11 +342,11 @@ func (s *Scheduler) leaseAndWork(ctx context.Context, w *districtWorker) (again 
 func (s *Scheduler) work(
 	ctx context.Context, worker *districtWorker, summaryLag time.Duration,
 ) (again bool, err error) {
-	now, err := s.clock.Now(ctx)
+	now, err := s.Clock.Now(ctx)
 	if err != nil {
 		return false, err
 	}
-	if s.configLogs.HasLeft(ctx, worker.district) { // the district has been relocated to another database
+	if s.ConfigLogs.HasLeft(ctx, worker.district) { // the district has been relocated to another database
 		return false, nil
 	}
 
@@ -413,7 +413,7 @@ func (l *loop) wait(ctx context.Context, nextTimer time.Time, limit time.Duratio
 
 	select {
 	case <-ctx.Done():
-	case <-l.wakeup:
+	case <-l.Wakeup:
 	case <-time.After(limit):
 	case <-l.worked:
 		return true
@@ -427,6 +427,6 @@ func (l *loop) wait(ctx context.Context, nextTimer time.Time, limit time.Duratio
 func (s *Scheduler) wakeLoop(timer time.Time, hasMessage bool) {
 	isDueSooner := !timer.IsZero() && timer.UnixMicro() < s.wakeAt.Load()
 	if hasMessage || isDueSooner {
-		s.wakeup.Raise()
+		s.Wakeup.Raise()
 	}
 }

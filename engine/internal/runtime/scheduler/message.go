@@ -3,14 +3,10 @@ package scheduler
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/decider"
 	"github.com/motcua/motcua/engine/domain/journal"
-	"github.com/motcua/motcua/engine/internal/runtime/catalogue"
-	"github.com/motcua/motcua/engine/internal/runtime/clock"
-	"github.com/motcua/motcua/engine/internal/runtime/directory"
 	"github.com/motcua/motcua/engine/internal/runtime/txn"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
@@ -74,34 +70,13 @@ func mayBeMessage(rec store.Record) bool {
 // case that a parent has asked for, and later reports the child's result to the parent. See [Message]. A Relay is safe
 // for concurrent use.
 type Relay struct {
+	Config
 	// CatchUp brings a district's configuration up to date with the settings that it shares with the rest of its
 	// province. The relay calls it before deciding that the district cannot accept a child case yet. It must be set
 	// before background work starts. It is nil during a query, which must not write.
 	CatchUp func(ctx context.Context, district string, at time.Time) time.Time
 
-	store           store.Store
-	machines        *catalogue.Machines
-	districts       *directory.Districts
-	configLogs      *directory.ConfigLogs
-	clock           *clock.Clock
-	cases           *txn.Cases
-	log             *slog.Logger
-	instantDelivery bool
-	workers         *districtWorkers // notified of the time at which a waiting child case can be opened
-}
-
-func newRelay(config Config, workers *districtWorkers) *Relay {
-	return &Relay{
-		store:           config.Store,
-		machines:        config.Machines,
-		districts:       config.Districts,
-		configLogs:      config.ConfigLogs,
-		clock:           config.Clock,
-		cases:           config.Cases,
-		log:             config.Log,
-		instantDelivery: config.InstantDelivery,
-		workers:         workers,
-	}
+	workers *districtWorkers // notified of the time at which a waiting child case can be opened
 }
 
 // Deliver applies one message to each of its recipients. After an error, some recipients may already have the message,
@@ -113,7 +88,7 @@ func (co *Relay) Deliver(ctx context.Context, msg *Message) (acted bool, err err
 	entry := &msg.Entry
 	switch {
 	case entry.Kind == journal.Erased:
-		if err := co.cases.Erase(ctx, msg.From, entry); err != nil {
+		if err := co.Cases.Erase(ctx, msg.From, entry); err != nil {
 			return false, err
 		}
 		return true, nil
@@ -197,10 +172,10 @@ func (co *Relay) inDistrict(
 		return part(ctx)
 	}
 
-	// The instantDelivery flag is set when the relay serves a query. Check first that the district is reachable,
+	// InstantDelivery is set when the relay serves a query. Check first that the district is reachable,
 	// because a query needs a *directory.MissingError to report which district is down.
-	if co.instantDelivery {
-		if err := co.districts.Reach(ctx, district); err != nil {
+	if co.InstantDelivery {
+		if err := co.Districts.Reach(ctx, district); err != nil {
 			return err
 		}
 	}
@@ -211,7 +186,7 @@ func (co *Relay) inDistrict(
 // district, which may be slow or down. There is no deadline on a virtual clock, because a simulation must give the same
 // result however slow the machine is.
 func (co *Relay) withTimeout(ctx context.Context, part func(context.Context) error) error {
-	if co.clock.IsVirtual() {
+	if co.Clock.IsVirtual() {
 		return part(ctx)
 	}
 	ctx, cancel := context.WithTimeout(ctx, otherDistrictTimeout)

@@ -18,13 +18,13 @@ import (
 // [directory.Gather].
 func (s *Scheduler) Progress(ctx context.Context, names ...string) (logs []cursor.Log, err error) {
 	if len(names) == 0 {
-		names, err = s.directory.Names(ctx)
+		names, err = s.Directory.Names(ctx)
 		if err != nil {
 			return nil, err
 		}
 	}
 
-	parts, err := directory.Gather(ctx, s.directory, names, s.readProgress)
+	parts, err := directory.Gather(ctx, s.Directory, names, s.readProgress)
 	logs = slices.Concat(parts...)
 	slices.SortFunc(logs, func(a, b cursor.Log) int { return strings.Compare(a.District, b.District) })
 	return logs, err
@@ -33,7 +33,7 @@ func (s *Scheduler) Progress(ctx context.Context, names ...string) (logs []curso
 // readProgress reads where the log of each named district ends, and how far the background tasks that deliver messages
 // and update case summaries have got.
 func (s *Scheduler) readProgress(ctx context.Context, names []string) (logs []cursor.Log, err error) {
-	heads, err := s.store.Districts(ctx, names...)
+	heads, err := s.Store.Districts(ctx, names...)
 	for _, head := range heads {
 		logs = append(logs, cursor.Log{
 			District:   head.Name,
@@ -57,7 +57,7 @@ func (s *Scheduler) readProgress(ctx context.Context, names []string) (logs []cu
 func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {
 	// Lag is expected if the background loop is not running. It is also expected on a virtual clock, where summaries
 	// wait until somebody advances the time.
-	if !s.health.IsRunning() || s.clock.IsVirtual() {
+	if !s.Health.IsRunning() || s.Clock.IsVirtual() {
 		return nil, nil
 	}
 
@@ -66,16 +66,16 @@ func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {
 		reached := min(log.Delivered, log.Summarised)
 		// A district that has been relocated to another database gets no work here, so its cursors may stay behind for
 		// ever.
-		metadata := s.configLogs.LastMetadata(log.District) // nil if this node has none cached
+		metadata := s.ConfigLogs.LastMetadata(log.District) // nil if this node has none cached
 		hasLeft := metadata != nil && metadata.HasLeft
 		if reached >= log.End || hasLeft {
-			s.health.EndReadersLag(log.District)
+			s.Health.EndReadersLag(log.District)
 		} else {
-			s.health.AwaitReaders(log.District, reached, log.End)
+			s.Health.AwaitReaders(log.District, reached, log.End)
 		}
 	}
 
 	// Do not fail if only some districts are unreachable, because the background loop reports those.
 	_, err := directory.Missing(progressErr)
-	return s.health.Lags(), err
+	return s.Health.Lags(), err
 }

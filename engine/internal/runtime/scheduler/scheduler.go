@@ -82,18 +82,7 @@ type Config struct {
 // Scheduler does the background work of one engine instance, such as firing timers and delivering messages between
 // cases. It is safe for concurrent use.
 type Scheduler struct {
-	store         store.Store
-	directory     *directory.Directory
-	districts     *directory.Districts
-	configLogs    *directory.ConfigLogs
-	health        *health.Monitor
-	clock         *clock.Clock
-	epochs        *epoch.Tracker
-	cases         *txn.Cases
-	summaries     *summary.Summariser
-	subscriptions *subscription.Dispatcher
-	leasePeriod   time.Duration
-	wakeup        concurrent.Signal
+	Config
 
 	id         uuid.UUID // identifies this instance as the owner of leases
 	workers    districtWorkers
@@ -106,27 +95,16 @@ type Scheduler struct {
 // New returns a Scheduler. No background work starts until [Scheduler.Run] or [Scheduler.RunOnce] is called.
 func New(config Config) *Scheduler {
 	s := &Scheduler{
-		store:         config.Store,
-		directory:     config.Directory,
-		districts:     config.Districts,
-		configLogs:    config.ConfigLogs,
-		health:        config.Health,
-		clock:         config.Clock,
-		epochs:        config.Epochs,
-		cases:         config.Cases,
-		summaries:     config.Summaries,
-		subscriptions: config.Subscriptions,
-		leasePeriod:   config.LeasePeriod,
-		wakeup:        config.Wakeup,
-		id:            uuid.New(),
-		sweepSlots:    make(concurrent.WorkSlots, config.Clock.Parallelism(maxFiring)),
+		Config:     config,
+		id:         uuid.New(),
+		sweepSlots: make(concurrent.WorkSlots, config.Clock.Parallelism(maxFiring)),
 		workers: districtWorkers{
 			store:         config.Store,
 			subscriptions: config.Subscriptions,
 			byName:        map[string]*districtWorker{},
 		},
 	}
-	s.relay = newRelay(config, &s.workers)
+	s.relay = &Relay{Config: config, workers: &s.workers}
 	return s
 }
 
@@ -144,18 +122,18 @@ func (s *Scheduler) ClearCache() { s.workers.clear() }
 // Run also watches for a rollback of the database, such as a restore from backup. After a rollback, it discards its
 // state for each district and restarts its loop.
 func (s *Scheduler) Run(ctx context.Context, poll time.Duration) {
-	end := s.health.BeginRun()
+	end := s.Health.BeginRun()
 	defer end()
 
 	var running sync.WaitGroup
 	defer running.Wait()
-	running.Go(func() { s.epochs.Watch(ctx, poll) })
+	running.Go(func() { s.Epochs.Watch(ctx, poll) })
 	for _, job := range s.allJobs() {
 		running.Go(func() { s.repeat(ctx, job, poll) })
 	}
 
 	for ctx.Err() == nil {
-		untilRollback, stop := s.epochs.UntilRolledBack(ctx)
+		untilRollback, stop := s.Epochs.UntilRolledBack(ctx)
 		s.runLoop(untilRollback, poll)
 		stop()
 		s.workers.clear() // the loop may have created new workers while it was stopping

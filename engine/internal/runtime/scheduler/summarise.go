@@ -25,7 +25,7 @@ import (
 // summaries. Several changes to one case then need only one update. A virtual clock gets no pause, because it may stand
 // still, as in a paused demo.
 func (s *Scheduler) summaryPause() time.Duration {
-	if s.clock.IsVirtual() {
+	if s.Clock.IsVirtual() {
 		return 0
 	}
 	return 20 * time.Second
@@ -38,14 +38,14 @@ func (s *Scheduler) summaryPause() time.Duration {
 // If everything succeeds, summarise records that the summaries are up to date. It also extends the Merkle tree that
 // audits use to verify the district's log.
 func (s *Scheduler) summarise(ctx context.Context, worker *districtWorker, now time.Time) error {
-	state, err := s.configLogs.Refresh(ctx, worker.district)
+	state, err := s.ConfigLogs.Refresh(ctx, worker.district)
 	if err != nil {
 		return err
 	}
 
 	// After an upgrade, the district's stored metadata may be incomplete too.
 	if worker.knownHead().Renewed < summary.EditionUpTo(0) {
-		s.districts.SaveMetadata(ctx, state)
+		s.Districts.SaveMetadata(ctx, state)
 	}
 
 	var caseErrs concurrent.Errors
@@ -94,9 +94,9 @@ func (s *Scheduler) summariseNewEntries(
 
 	// While the district has a damaged case, read every journal. Another node may have found the damage, and a summary
 	// from this node's memory would replace the placeholder that raises the alert.
-	build := s.summaries.BuildWritten
+	build := s.Summaries.BuildWritten
 	if head.Edition == record.ProvisionalEdition {
-		build = s.summaries.Build
+		build = s.Summaries.Build
 	}
 
 	return reader.CatchUp(ctx, covered.end, func(page []store.Record) error {
@@ -105,7 +105,7 @@ func (s *Scheduler) summariseNewEntries(
 		// A gap in the log means that an entry was lost, but does not show from which case. So check all journals.
 		// [Scheduler.renew] later rebuilds the summaries of the damaged cases.
 		if reader.TakeGap() {
-			damaged, err := record.AllDamaged(ctx, s.store, worker.district)
+			damaged, err := record.AllDamaged(ctx, s.Store, worker.district)
 			if err != nil {
 				return err
 			}
@@ -123,7 +123,7 @@ func (s *Scheduler) summariseNewEntries(
 		// The rows and the cursor are written atomically. The cursor stops before the first case that failed.
 		from := reader.Value()
 		to := reader.Reached()
-		err := s.store.Summarise(ctx, worker.district, reader.Name(), from, to, rows)
+		err := s.Store.Summarise(ctx, worker.district, reader.Name(), from, to, rows)
 		if err == nil {
 			covered.add(rows, failed)
 		}
@@ -183,7 +183,7 @@ func (s *Scheduler) renew(
 	// Give each newly damaged case a placeholder summary, which raises an alert. Mark the case as done even if that
 	// fails, because otherwise the scheduler would retry it without a pause. The failure is reported through errs.
 	if damaged := worker.pendingDamage(); len(damaged) > 0 {
-		rows, _ := s.summaries.Build(ctx, state, damaged, now, errs, s.flag)
+		rows, _ := s.Summaries.Build(ctx, state, damaged, now, errs, s.flag)
 		if err := s.replaceSummaries(ctx, state.District, rows); err != nil {
 			return err
 		}
@@ -217,7 +217,7 @@ func (s *Scheduler) renewSummaries(
 	isComplete = true
 	for ctx.Err() == nil {
 		limit := len(staysOutdated) + cursor.PageSize
-		ids, err := s.store.Outdated(ctx, state.District, record.SummaryEdition(state), now, limit)
+		ids, err := s.Store.Outdated(ctx, state.District, record.SummaryEdition(state), now, limit)
 		if err != nil {
 			return false, err
 		}
@@ -227,7 +227,7 @@ func (s *Scheduler) renewSummaries(
 			return isComplete, nil
 		}
 
-		rows, failed := s.summaries.Build(ctx, state, ids, now, errs, s.flag)
+		rows, failed := s.Summaries.Build(ctx, state, ids, now, errs, s.flag)
 		if err := s.replaceSummaries(ctx, state.District, rows); err != nil {
 			return false, err
 		}
@@ -254,13 +254,13 @@ func (s *Scheduler) renewSummaries(
 func (s *Scheduler) flag(ctx context.Context, file *casefile.Case) error {
 	// Read the clock afresh, because the caller's reading may be old. If a timer has fallen due since, queries already
 	// show its entry, so the flag must come after that entry.
-	now, err := s.clock.Now(ctx)
+	now, err := s.Clock.Now(ctx)
 	if err != nil {
 		return err
 	}
 
 	target := txn.Target{Key: record.CaseKey(file.District, file.ID), At: now}
-	result, err := s.cases.Execute(ctx, target, &decider.Command{Event: journal.EventFlag, Expect: file.Seq}, nil)
+	result, err := s.Cases.Execute(ctx, target, &decider.Command{Event: journal.EventFlag, Expect: file.Seq}, nil)
 	if len(result.Entries) > 0 {
 		s.workers.get(file.District).hasFlagged.Store(true)
 	}
@@ -273,7 +273,7 @@ func (s *Scheduler) replaceSummaries(ctx context.Context, district string, rows 
 	if len(rows) == 0 {
 		return nil
 	}
-	return s.store.Summarise(ctx, district, store.SummaryCursor, 0, 0, rows)
+	return s.Store.Summarise(ctx, district, store.SummaryCursor, 0, 0, rows)
 }
 
 // renewOpenCases rebuilds the summaries of a district's open cases after a configuration change or a program upgrade. A
@@ -298,7 +298,7 @@ func (s *Scheduler) renewOpenCases(
 
 	query := store.SummaryQuery{District: worker.district, Status: store.Open, Limit: cursor.PageSize}
 	for {
-		page, err := s.store.Summaries(ctx, query)
+		page, err := s.Store.Summaries(ctx, query)
 		if err != nil {
 			return err
 		}
@@ -340,7 +340,7 @@ func (s *Scheduler) changedSummaries(
 	}
 
 	ids := slices.SortedFunc(maps.Keys(stored), record.CompareIDs)
-	rebuilt, failed := s.summaries.Build(ctx, state, ids, now, errs, s.flag)
+	rebuilt, failed := s.Summaries.Build(ctx, state, ids, now, errs, s.flag)
 	changed = slices.DeleteFunc(rebuilt, func(fresh store.Summary) bool {
 		old := stored[fresh.Case]
 		hasSameFindings := old.Found == fresh.Found && old.AwaitsAnswerFrom == fresh.AwaitsAnswerFrom

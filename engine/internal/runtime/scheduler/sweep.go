@@ -28,7 +28,7 @@ func (s *Scheduler) sweep(ctx context.Context, w *districtWorker, now time.Time)
 		scheduler: s,
 		worker:    w,
 		now:       now,
-		slots:     make(chan struct{}, s.clock.Parallelism(maxFiring)),
+		slots:     make(chan struct{}, s.Clock.Parallelism(maxFiring)),
 	}
 	startErr := pass.startDueCases(ctx)
 	pass.firing.Wait()
@@ -61,7 +61,7 @@ func (p *sweepPass) startDueCases(ctx context.Context) error {
 		if err := p.scheduler.keepLease(ctx, p.worker); err != nil {
 			return err
 		}
-		due, next, more, err := p.scheduler.store.Due(ctx, p.worker.district, after, p.now, txn.PageSize)
+		due, next, more, err := p.scheduler.Store.Due(ctx, p.worker.district, after, p.now, txn.PageSize)
 		if err != nil {
 			return err
 		}
@@ -89,7 +89,7 @@ func (p *sweepPass) startDueCases(ctx context.Context) error {
 // token of this node's lease on the district. The store rejects the commit if another node has taken the lease.
 func (p *sweepPass) fireTimers(ctx context.Context, row *store.Row, fence int64) {
 	target := txn.Target{Key: record.KeyOf(row), At: p.now, Fence: fence}
-	result, err := p.scheduler.cases.Execute(ctx, target, nil, nil)
+	result, err := p.scheduler.Cases.Execute(ctx, target, nil, nil)
 	if len(result.Entries) > 0 {
 		p.changed.Store(true)
 	}

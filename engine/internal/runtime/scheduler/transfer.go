@@ -21,7 +21,7 @@ import (
 // original case. DeliverTransfer opens a new case in the receiving district or, if that district declines, reopens the
 // original case. It is safe to call more than once for the same message.
 func (co *Relay) DeliverTransfer(ctx context.Context, msg *Message) error {
-	if co.instantDelivery { // a read-only query cannot assign a case number, so it shows the case as in transit
+	if co.InstantDelivery { // a read-only query cannot assign a case number, so it shows the case as in transit
 		return nil
 	}
 
@@ -37,7 +37,7 @@ func (co *Relay) DeliverTransfer(ctx context.Context, msg *Message) error {
 		return err
 	}
 
-	return co.cases.Send(ctx, msg.From, decider.ReturnTransfer(msg.sender()), msg.Entry.At, nil)
+	return co.Cases.Send(ctx, msg.From, decider.ReturnTransfer(msg.sender()), msg.Entry.At, nil)
 }
 
 // openSuccessor opens a new case, with the given key, to continue a transferred case in the receiving district. It does
@@ -46,14 +46,14 @@ func (co *Relay) DeliverTransfer(ctx context.Context, msg *Message) error {
 func (co *Relay) openSuccessor(ctx context.Context, msg *Message, key store.Key) error {
 	// The receiving district can be missing if one of the two districts has been moved to another database. Transfers
 	// are delivered before such a move, so there is nothing left to do.
-	if _, err := co.configLogs.Refresh(ctx, key.District); errors.Is(err, directory.ErrNoDistrict) {
+	if _, err := co.ConfigLogs.Refresh(ctx, key.District); errors.Is(err, directory.ErrNoDistrict) {
 		return nil
 	}
 	exists, err := co.caseExists(ctx, key)
 	if err != nil {
 		return err
 	}
-	earlier, err := co.cases.ReadCase(ctx, msg.From)
+	earlier, err := co.Cases.ReadCase(ctx, msg.From)
 	if err != nil {
 		return err
 	}
@@ -69,7 +69,7 @@ func (co *Relay) openSuccessor(ctx context.Context, msg *Message, key store.Key)
 	if err != nil {
 		return err
 	}
-	result, err := co.cases.Execute(ctx, next.target, &next.cmd, next.private)
+	result, err := co.Cases.Execute(ctx, next.target, &next.cmd, next.private)
 	if err != nil {
 		return err
 	}
@@ -83,7 +83,7 @@ func (co *Relay) openSuccessor(ctx context.Context, msg *Message, key store.Key)
 // unlessOpened handles the error from a failed attempt to open a case. It returns nil if the case exists anyway, for
 // example because another node opened it first. Otherwise it returns the given error.
 func (co *Relay) unlessOpened(ctx context.Context, key store.Key, failure error) error {
-	if _, err := co.cases.CaseRow(ctx, key); err != nil {
+	if _, err := co.Cases.CaseRow(ctx, key); err != nil {
 		return failure
 	}
 	return nil
@@ -124,7 +124,7 @@ func (co *Relay) arrivalOfSuccessor(ctx context.Context, msg *Message, next *suc
 // trySuccessor checks whether the receiving district would accept a transferred case at the given time, and returns
 // errDeclined if not. It is a dry run, and writes nothing.
 func (co *Relay) trySuccessor(ctx context.Context, next *successor, at time.Time) error {
-	state, err := co.configLogs.Refresh(ctx, next.target.District)
+	state, err := co.ConfigLogs.Refresh(ctx, next.target.District)
 	if err != nil {
 		return err
 	}
@@ -149,11 +149,11 @@ func (co *Relay) successorOf(
 	ctx context.Context, msg *Message, earlier *txn.LoadedCase, key store.Key,
 ) (*successor, error) {
 	file := earlier.Case
-	predecessor, err := co.cases.Predecessor(ctx, msg.From, file.Procedure, msg.Entry.At)
+	predecessor, err := co.Cases.Predecessor(ctx, msg.From, file.Procedure, msg.Entry.At)
 	if err != nil {
 		return nil, err
 	}
-	private, err := store.PrivateOf(ctx, co.store, msg.From.District, msg.From.Case)
+	private, err := store.PrivateOf(ctx, co.Store, msg.From.District, msg.From.Case)
 	if err != nil {
 		return nil, err
 	}
@@ -172,7 +172,7 @@ func (co *Relay) successorOf(
 	// A district finds an applicant's cases by a handle, which is a hash keyed with the district's own secret. So
 	// compute a new handle for the receiving district.
 	if applicant := record.Find(next.private, file.Applicant); applicant != nil {
-		secret, err := co.store.Secret(ctx, key.District)
+		secret, err := co.Store.Secret(ctx, key.District)
 		if err != nil {
 			return nil, err
 		}

@@ -359,13 +359,13 @@ func (w *districtWorker) unloadStaleCursors(head *store.District) {
 // and if a node dies, the next node that finds work takes over.
 func (s *Scheduler) lease(ctx context.Context, w *districtWorker) error {
 	now := time.Now()
-	renewAt := w.leaseUntil.Add(-s.leasePeriod / 2)
+	renewAt := w.leaseUntil.Add(-s.LeasePeriod / 2)
 	// A fence of 0 means that the node holds no lease, whatever leaseUntil still says.
 	if w.fence != 0 && now.Before(renewAt) {
 		return nil
 	}
 
-	fence, err := s.store.Lease(ctx, w.district, s.id, s.leasePeriod)
+	fence, err := s.Store.Lease(ctx, w.district, s.id, s.LeasePeriod)
 	if err != nil {
 		// Treat the lease as lost after any error, because another node may take it during an outage.
 		w.fence = 0
@@ -377,7 +377,7 @@ func (s *Scheduler) lease(ctx context.Context, w *districtWorker) error {
 		w.reset()
 	}
 	w.fence = fence
-	w.leaseUntil = now.Add(s.leasePeriod)
+	w.leaseUntil = now.Add(s.LeasePeriod)
 	return nil
 }
 
@@ -398,14 +398,14 @@ func (s *Scheduler) releaseLeases(ctx context.Context) {
 	defer cancel()
 
 	workers := s.workers.all()
-	concurrent.Each(len(workers), s.clock.Parallelism(maxBusyDistricts), func(i int) {
+	concurrent.Each(len(workers), s.Clock.Parallelism(maxBusyDistricts), func(i int) {
 		w := workers[i]
 		w.working.Lock()
 		defer w.working.Unlock()
 
 		_ = w.delivery.Save(ctx) // if this fails, some messages are delivered again, which is harmless
 		if w.fence != 0 && time.Now().Before(w.leaseUntil) {
-			_, _ = s.store.Lease(ctx, w.district, s.id, 0) // if this fails, the lease simply expires
+			_, _ = s.Store.Lease(ctx, w.district, s.id, 0) // if this fails, the lease simply expires
 		}
 		w.fence = 0
 	})

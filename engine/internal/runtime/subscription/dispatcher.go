@@ -51,17 +51,7 @@ type Config struct {
 // Dispatcher delivers journal entries to the subscriptions (event handlers, webhooks and notifications) of one node,
 // that is, one engine instance. It is safe for concurrent use.
 type Dispatcher struct {
-	store      store.Store
-	machines   *catalogue.Machines
-	directory  *directory.Directory
-	districts  *directory.Districts
-	configLogs *directory.ConfigLogs
-	health     *health.Monitor
-	clock      *clock.Clock
-	epochs     *epoch.Tracker
-	leases     cursor.Leases
-	cases      *txn.Cases
-	wakeup     concurrent.Signal
+	Config
 
 	journals journalCache
 
@@ -81,19 +71,9 @@ type Dispatcher struct {
 // [Dispatcher.Run].
 func New(config Config) *Dispatcher {
 	return &Dispatcher{
-		store:      config.Store,
-		machines:   config.Machines,
-		directory:  config.Directory,
-		districts:  config.Districts,
-		configLogs: config.ConfigLogs,
-		health:     config.Health,
-		clock:      config.Clock,
-		epochs:     config.Epochs,
-		leases:     config.Leases,
-		cases:      config.Cases,
-		wakeup:     config.Wakeup,
-		journals:   journalCache{Recent: cache.NewRecent[store.Key, Journal](journalGeneration)},
-		states:     map[string]*District{},
+		Config:   config,
+		journals: journalCache{Recent: cache.NewRecent[store.Key, Journal](journalGeneration)},
+		states:   map[string]*District{},
 	}
 }
 
@@ -164,14 +144,14 @@ func (dp *Dispatcher) Change(change func(map[string]*Subscription)) {
 	for _, d := range dp.allDistricts() {
 		d.keepOnly(all)
 	}
-	dp.wakeup.Raise()
+	dp.Wakeup.Raise()
 }
 
 // Begin initialises a subscription that covers all districts, so that it receives only the entries written from now on.
 // It does nothing if a subscription with this name was initialised before, so it can be called at every startup. A
 // district that is created later is read from the start of its log.
 func (dp *Dispatcher) Begin(ctx context.Context, name string) error {
-	isKnown, err := kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name)
+	isKnown, err := kv.Subscribed.Has(ctx, dp.Store, kv.WholeStore, name)
 	if err != nil {
 		return err
 	}
@@ -181,14 +161,14 @@ func (dp *Dispatcher) Begin(ctx context.Context, name string) error {
 
 	// Fail if even one district does not respond. That district would get no cursor, and so would be read from the
 	// start.
-	ends, err := dp.districts.Logs(ctx)
+	ends, err := dp.Districts.Logs(ctx)
 	if err != nil {
 		return err
 	}
 
 	// Check again, because another node may have initialised the subscription in the meantime. That node stores no
 	// cursor for a district with an empty log. Calling SkipTo now would skip any entries written to that log since.
-	isKnown, err = kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name)
+	isKnown, err = kv.Subscribed.Has(ctx, dp.Store, kv.WholeStore, name)
 	if err != nil {
 		return err
 	}
@@ -199,23 +179,23 @@ func (dp *Dispatcher) Begin(ctx context.Context, name string) error {
 	if err := dp.SkipTo(ctx, name, ends); err != nil {
 		return err
 	}
-	return kv.Subscribed.PutBytes(ctx, dp.store, kv.WholeStore, name, []byte{1})
+	return kv.Subscribed.PutBytes(ctx, dp.Store, kv.WholeStore, name, []byte{1})
 }
 
 // Handled returns the named subscription's saved position in a district's log. Entries up to that position are not
 // delivered again, except to retry a [Parked] case.
 func (dp *Dispatcher) Handled(ctx context.Context, name, district string) (int64, error) {
-	return dp.store.Cursor(ctx, district, subscriptionPrefix+name)
+	return dp.Store.Cursor(ctx, district, subscriptionPrefix+name)
 }
 
 // SkipTo makes a new subscription skip the existing entries of the given districts. It stores the end of each
 // district's log (the Log field) as the subscription's position, unless the subscription already has a position there.
 func (dp *Dispatcher) SkipTo(ctx context.Context, name string, ends []store.District) error {
 	var errs concurrent.Errors
-	concurrent.Each(len(ends), dp.clock.Parallelism(maxBusyDistricts), func(i int) {
+	concurrent.Each(len(ends), dp.Clock.Parallelism(maxBusyDistricts), func(i int) {
 		// The cursor is deliberately not loaded, so the compare-and-set succeeds only if the stored value is still 0.
 		// MoveTo ignores a conflict.
-		c := cursor.New(dp.store, ends[i].Name, subscriptionPrefix+name)
+		c := cursor.New(dp.Store, ends[i].Name, subscriptionPrefix+name)
 		if err := c.MoveTo(ctx, ends[i].Log); err != nil {
 			errs.Add(err)
 		}

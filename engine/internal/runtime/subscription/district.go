@@ -117,7 +117,7 @@ func (d *District) subscriber(sub *Subscription) *subscriber {
 			sub:      sub,
 			district: d.name,
 			wakeup:   concurrent.NewSignal(),
-			reader:   cursor.NewReader(d.dispatcher.store, d.name, subscriptionPrefix+sub.Name, sub.wantsRecord),
+			reader:   cursor.NewReader(d.dispatcher.Store, d.name, subscriptionPrefix+sub.Name, sub.wantsRecord),
 		}
 		d.subscribers[sub] = s
 	}

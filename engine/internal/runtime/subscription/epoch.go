@@ -80,7 +80,7 @@ func (s *session) announceEpochs(ctx context.Context) (announced bool, err error
 // subscription's handler that data may have been lost, as in a restore. The given row is the notice's stored record. No
 // attempt is made before its retry time. The result is true if a notice is still pending afterwards.
 func (s *session) tryParkedEpoch(ctx context.Context, row Parked) (isParked bool, err error) {
-	now, err := s.dispatcher.clock.Trusted(ctx)
+	now, err := s.dispatcher.Clock.Trusted(ctx)
 	if err != nil {
 		return false, err
 	}
@@ -110,7 +110,7 @@ func (s *session) tryParkedEpoch(ctx context.Context, row Parked) (isParked bool
 // again.
 func (s *session) queueEpochs(ctx context.Context) error {
 	// Check the cached configuration log first, because this runs in every round of a session.
-	state, err := s.dispatcher.configLogs.Get(ctx, s.district)
+	state, err := s.dispatcher.ConfigLogs.Get(ctx, s.district)
 	if err != nil {
 		return err
 	}
@@ -120,11 +120,11 @@ func (s *session) queueEpochs(ctx context.Context) error {
 	}
 
 	// Refresh, because the loss may be known from the district's metadata but still be missing from the cache.
-	state, err = s.dispatcher.configLogs.Refresh(ctx, s.district)
+	state, err = s.dispatcher.ConfigLogs.Refresh(ctx, s.district)
 	if err != nil {
 		return err
 	}
-	queued := cursor.New(s.dispatcher.store, s.district, epochCursorPrefix+s.sub.Name)
+	queued := cursor.New(s.dispatcher.Store, s.district, epochCursorPrefix+s.sub.Name)
 	if err := queued.Load(ctx); err != nil {
 		return err
 	}
@@ -160,7 +160,7 @@ func (s *session) queueEpochs(ctx context.Context) error {
 // is stored like a failed delivery, with the current time as its retry time. seq is the epoch's number in the district,
 // counting from 1.
 func (s *session) parkEpoch(ctx context.Context, seq int64) error {
-	now, err := s.dispatcher.clock.Trusted(ctx)
+	now, err := s.dispatcher.Clock.Trusted(ctx)
 	if err != nil {
 		return err
 	}
@@ -174,7 +174,7 @@ func (s *session) parkEpoch(ctx context.Context, seq int64) error {
 // announce. If all notices are delivered, retryEpochs deletes that record. If the handler fails, the failed notice is
 // stored for another retry, and retryEpochs returns nil.
 func (s *session) retryEpochs(ctx context.Context, row Parked) error {
-	state, err := s.dispatcher.configLogs.Refresh(ctx, s.district)
+	state, err := s.dispatcher.ConfigLogs.Refresh(ctx, s.district)
 	if err != nil {
 		return err
 	}

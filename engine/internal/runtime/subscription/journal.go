@@ -86,7 +86,7 @@ func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, err
 	if err != nil {
 		return Journal{}, err
 	}
-	dp.configLogs.NoteCurrent(ctx, []store.District{{Name: d.District, ConfigLog: last.ConfigLog}})
+	dp.ConfigLogs.NoteCurrent(ctx, []store.District{{Name: d.District, ConfigLog: last.ConfigLog}})
 
 	key := store.Key{District: d.District, Case: d.Case}
 	journal, isCached := dp.journals.extend(key, &last)
@@ -99,7 +99,7 @@ func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, err
 	}
 	journal.Entries = slices.Clip(journal.Entries) // so that an append by the caller cannot write into the cache
 
-	journal.Versions, err = dp.machines.PinnedIn(ctx, journal.Entries)
+	journal.Versions, err = dp.Machines.PinnedIn(ctx, journal.Entries)
 	return journal, err
 }
 
@@ -108,7 +108,7 @@ func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, err
 func (dp *Dispatcher) readJournalUpTo(ctx context.Context, key store.Key, last *journal.Entry) (Journal, error) {
 	var entries []journal.Entry
 	if last.Seq > 1 { // the first entry has nothing before it to read
-		_, err := txn.WalkJournal(ctx, dp.store, key, last.Seq-1, func(e *journal.Entry) error {
+		_, err := txn.WalkJournal(ctx, dp.Store, key, last.Seq-1, func(e *journal.Entry) error {
 			entries = append(entries, *e)
 			return nil
 		})
@@ -125,7 +125,7 @@ func (dp *Dispatcher) readJournalUpTo(ctx context.Context, key store.Key, last *
 		return Journal{}, &store.CorruptError{District: key.District, Case: key.Case, Why: why}
 	}
 
-	number, err := dp.cases.Number(ctx, key)
+	number, err := dp.Cases.Number(ctx, key)
 	if err != nil {
 		return Journal{}, err
 	}

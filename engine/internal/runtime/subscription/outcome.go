@@ -127,20 +127,20 @@ func DecodeDeadLetters(items []store.Item) (all []DeadLetter, err error) {
 // parameter is the handler's error. A subscription keeps only one such record for each case, which describes the
 // earliest rejected entry.
 func (dp *Dispatcher) PutDeadLetter(ctx context.Context, name string, d Delivery, failure error) error {
-	now, err := dp.clock.Trusted(ctx)
+	now, err := dp.Clock.Trusted(ctx)
 	if err != nil {
 		return err
 	}
 	letter := DeadLetter{Subscription: name, Case: d.Case, Seq: d.Seq, Since: now, Reason: ReasonOf(failure)}
 
-	old, found, err := kv.Get[DeadLetter](ctx, dp.store, kv.DeadLetter, d.District, letter.Name())
+	old, found, err := kv.Get[DeadLetter](ctx, dp.Store, kv.DeadLetter, d.District, letter.Name())
 	if err != nil {
 		return err
 	}
 	if found && old.Seq <= letter.Seq {
 		return nil
 	}
-	return kv.Write(ctx, dp.store, d.District, kv.DeadLetter.JSON(letter.Name(), letter), kv.Rejecter.JSON(name, true))
+	return kv.Write(ctx, dp.Store, d.District, kv.DeadLetter.JSON(letter.Name(), letter), kv.Rejecter.JSON(name, true))
 }
 
 // DropDeadLetter deletes the stored record of a permanently rejected message, for example after a later message has got

@@ -154,7 +154,7 @@ func (p *Parked) deletions(except string) (all []store.Item) {
 // RequestRetry just stores a new random id as a signal. When that node sees the new id, it treats all the retries as
 // due.
 func (dp *Dispatcher) RequestRetry(ctx context.Context, district, subscription string) error {
-	return kv.Parked.PutBytes(ctx, dp.store, district, subscription, []byte(record.RandomID()))
+	return kv.Parked.PutBytes(ctx, dp.Store, district, subscription, []byte(record.RandomID()))
 }
 
 // Purge deletes the records of a subscription's failed deliveries in a district, both those waiting for a retry and
@@ -162,7 +162,7 @@ func (dp *Dispatcher) RequestRetry(ctx context.Context, district, subscription s
 func (dp *Dispatcher) Purge(ctx context.Context, district, subscription string) error {
 	var deletions []store.Item
 	for _, table := range []kv.Table{kv.Parked, kv.DeadLetter, kv.Rejecter} {
-		items, err := table.Items(ctx, dp.store, district)
+		items, err := table.Items(ctx, dp.Store, district)
 		if err != nil {
 			return err
 		}
@@ -172,7 +172,7 @@ func (dp *Dispatcher) Purge(ctx context.Context, district, subscription string) 
 			}
 		}
 	}
-	return kv.Write(ctx, dp.store, district, deletions...)
+	return kv.Write(ctx, dp.Store, district, deletions...)
 }
 
 // NoteParked schedules retries for failed or postponed deliveries that the caller has read from the store. This lets a
@@ -186,7 +186,7 @@ func (dp *Dispatcher) NoteParked(all []Parked) {
 		}
 	}
 	if len(all) > 0 {
-		dp.wakeup.Raise()
+		dp.Wakeup.Raise()
 	}
 }
 
@@ -194,7 +194,7 @@ func (dp *Dispatcher) NoteParked(all []Parked) {
 // s.parked with the cases of this session's subscription and district. It also sets s.request to the id of the latest
 // [Dispatcher.RequestRetry] call.
 func (s *session) loadParked(ctx context.Context) error {
-	items, err := kv.Parked.Items(ctx, s.dispatcher.store, s.district)
+	items, err := kv.Parked.Items(ctx, s.dispatcher.Store, s.district)
 	if err != nil {
 		return err
 	}
@@ -262,7 +262,7 @@ func (s *session) parkedRow(id uuid.UUID) (Parked, bool) {
 // If [Dispatcher.RequestRetry] was called after this session began, findDue returns errRetryRequested instead. That
 // ends the session, so that the next session reloads the list of waiting cases.
 func (s *session) findDue(ctx context.Context) error {
-	now, err := s.dispatcher.clock.Trusted(ctx)
+	now, err := s.dispatcher.Clock.Trusted(ctx)
 	if err != nil {
 		return err
 	}
@@ -272,7 +272,7 @@ func (s *session) findDue(ctx context.Context) error {
 
 	// clearDueRetry has cleared the retry time. Both errors below end the session, so set that time again to make
 	// another session start.
-	request, err := kv.Parked.Bytes(ctx, s.dispatcher.store, s.district, s.sub.Name)
+	request, err := kv.Parked.Bytes(ctx, s.dispatcher.Store, s.district, s.sub.Name)
 	if err != nil {
 		s.retryBy(now)
 		return err
@@ -336,7 +336,7 @@ func (s *session) retry(ctx context.Context, row Parked) error {
 	}
 
 	var position int64
-	for rec, err := range s.dispatcher.store.Journal(ctx, s.district, row.Case, row.Seq-1) {
+	for rec, err := range s.dispatcher.Store.Journal(ctx, s.district, row.Case, row.Seq-1) {
 		if errors.Is(err, store.ErrCorrupt) { // one damaged journal must not stop delivery for the other cases
 			return s.park(ctx, row, err)
 		}
@@ -366,7 +366,7 @@ func (s *session) retry(ctx context.Context, row Parked) error {
 // position is the log position of the last entry that the retry read. The session will skip the case's entries up to
 // that position, so that they are not delivered twice.
 func (s *session) unpark(ctx context.Context, row Parked, position int64) error {
-	if err := kv.Write(ctx, s.dispatcher.store, s.district, row.deletions("")...); err != nil {
+	if err := kv.Write(ctx, s.dispatcher.Store, s.district, row.deletions("")...); err != nil {
 		return err
 	}
 
@@ -427,7 +427,7 @@ func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (c
 // If ctx is done, park stores nothing and returns the context's error, because the cancellation may have caused the
 // failure.
 func (s *session) park(ctx context.Context, row Parked, failure error) error {
-	now, err := s.dispatcher.clock.Trusted(ctx)
+	now, err := s.dispatcher.Clock.Trusted(ctx)
 	// The next session will deliver the entry again. Check ctx before err, because cancellation may have made the clock
 	// read fail too.
 	if ctx.Err() != nil {
@@ -481,7 +481,7 @@ func (s *session) putParked(ctx context.Context, row Parked) error {
 
 	name := s.itemName(row.Case)
 	writes := append(row.deletions(name), kv.Parked.Item(name, value))
-	if err := kv.Write(ctx, s.dispatcher.store, s.district, writes...); err != nil {
+	if err := kv.Write(ctx, s.dispatcher.Store, s.district, writes...); err != nil {
 		return err
 	}
 

@@ -54,7 +54,7 @@ func (dp *Dispatcher) busySubscribers(ctx context.Context) (busy []*subscriber, 
 	if index := dp.byDistrict.Load(); index == nil || len(*index) == 0 {
 		return nil, nil
 	}
-	now, err := dp.clock.Now(ctx)
+	now, err := dp.Clock.Now(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -118,7 +118,7 @@ func (dp *Dispatcher) readCursorsAndMetadata(ctx context.Context, unread map[str
 	}
 
 	read := func(ctx context.Context, names []string) (struct{}, error) {
-		cursors, err := dp.store.Cursors(ctx, names...)
+		cursors, err := dp.Store.Cursors(ctx, names...)
 		if err != nil {
 			return struct{}{}, err
 		}
@@ -129,7 +129,7 @@ func (dp *Dispatcher) readCursorsAndMetadata(ctx context.Context, unread map[str
 		}
 		// Ignore the error, because an unreadable configuration log must not keep the subscribers from getting their
 		// cursors. While the metadata is out of date, snapshotDistricts keeps returning the district as unread.
-		metadata, _ := dp.districts.ListMetadata(ctx, districts)
+		metadata, _ := dp.Districts.ListMetadata(ctx, districts)
 		for _, meta := range metadata {
 			unread[meta.District].state.noteMetadata(meta)
 		}
@@ -144,7 +144,7 @@ func (dp *Dispatcher) readCursorsAndMetadata(ctx context.Context, unread map[str
 		}
 		return struct{}{}, nil
 	}
-	_, err := directory.Gather(ctx, dp.directory, slices.Sorted(maps.Keys(unread)), read)
+	_, err := directory.Gather(ctx, dp.Directory, slices.Sorted(maps.Keys(unread)), read)
 	return err
 }
 
@@ -195,11 +195,11 @@ func (dp *Dispatcher) runSubscriber(ctx context.Context, s *subscriber, startSlo
 	for {
 		releaseSlot := sync.OnceFunc(startSlots.Take())
 		_, err := dp.follow(ctx, s, releaseSlot, true)
-		dp.health.ReportFailure(ctx, &s.failures, s.district, err,
+		dp.Health.ReportFailure(ctx, &s.failures, s.district, err,
 			"a subscription cannot read the log", "subscription", s.sub.Name)
 		if err != nil {
 			// Pause, because otherwise every commit would start another failing session.
-			concurrent.Sleep(ctx, dp.leases.PollInterval())
+			concurrent.Sleep(ctx, dp.Leases.PollInterval())
 		}
 
 		// A wakeup that arrived while isRunning was set did not start a goroutine, so this goroutine must handle it,
@@ -233,7 +233,7 @@ func (dp *Dispatcher) RunOnce(ctx context.Context) (handled bool, err error) {
 // CatchUp delivers the pending entries of the given districts to sub, and returns when they have been handled. While
 // [Dispatcher.Run] is in progress, it leaves out a district in which another node is delivering them.
 func (dp *Dispatcher) CatchUp(ctx context.Context, sub *Subscription, districts []string) error {
-	logs, err := dp.store.Districts(ctx, districts...)
+	logs, err := dp.Store.Districts(ctx, districts...)
 	if err != nil {
 		return err
 	}
@@ -245,12 +245,12 @@ func (dp *Dispatcher) CatchUp(ctx context.Context, sub *Subscription, districts 
 			continue
 		}
 
-		cursors, err := dp.store.Cursors(ctx, ends.Name)
+		cursors, err := dp.Store.Cursors(ctx, ends.Name)
 		if err != nil {
 			return err
 		}
-		lease := dp.leases.Among(cursors[ends.Name], ends.Name, sub.Name)
-		if lease.IsHeld() && !s.holdsLease.Load() && dp.health.IsRunning() { // Run takes over if that node has died
+		lease := dp.Leases.Among(cursors[ends.Name], ends.Name, sub.Name)
+		if lease.IsHeld() && !s.holdsLease.Load() && dp.Health.IsRunning() { // Run takes over if that node has died
 			continue
 		}
 		if _, err := dp.follow(ctx, s, func() {}, false); err != nil {
@@ -269,7 +269,7 @@ func (dp *Dispatcher) followAll(ctx context.Context) (handled bool, err error) {
 	}
 
 	// Read the lengths of the logs again, because handlers may have sent commands since the scheduler last read them.
-	logs, logsErr := dp.districts.Logs(ctx)
+	logs, logsErr := dp.Districts.Logs(ctx)
 	for _, ends := range logs {
 		dp.District(ends.Name).extendTo(ends)
 	}
@@ -277,7 +277,7 @@ func (dp *Dispatcher) followAll(ctx context.Context) (handled bool, err error) {
 
 	called := make([]bool, len(busy))
 	errs := make([]error, len(busy))
-	concurrent.Each(len(busy), dp.clock.Parallelism(maxBusyDistricts), func(i int) {
+	concurrent.Each(len(busy), dp.Clock.Parallelism(maxBusyDistricts), func(i int) {
 		called[i], errs[i] = dp.follow(ctx, busy[i], func() {}, false)
 	})
 	if err := errors.Join(append(errs, logsErr, busyErr)...); err != nil {

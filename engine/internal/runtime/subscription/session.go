@@ -78,7 +78,7 @@ func (dp *Dispatcher) follow(
 	subscriber.waiting.Add(-1)
 	subscriber.wakeup.Clear()
 
-	ctx, done := dp.epochs.UntilRolledBack(ctx)
+	ctx, done := dp.Epochs.UntilRolledBack(ctx)
 	defer done()
 	s := &session{
 		subscriber: subscriber,
@@ -113,7 +113,7 @@ func (dp *Dispatcher) follow(
 // If another node has the lease, prepare may wait up to one lease period for it. It calls caughtUp before waiting, so
 // that the caller can start other sessions meanwhile.
 func (s *session) prepare(ctx context.Context, caughtUp func()) (canRun bool, err error) {
-	now, err := s.dispatcher.clock.Now(ctx)
+	now, err := s.dispatcher.Clock.Now(ctx)
 	// Subscriptions wait while the clock is untrusted, as all work on cases does. The clock logs the problem itself.
 	if clock.IsUntrusted(err) {
 		return false, nil
@@ -123,7 +123,7 @@ func (s *session) prepare(ctx context.Context, caughtUp func()) (canRun bool, er
 	}
 
 	// Send nothing for a district that has been relocated to another database, or that awaits approval after a restore.
-	isPaused, err := s.dispatcher.epochs.IsOutboundPaused(ctx, s.district)
+	isPaused, err := s.dispatcher.Epochs.IsOutboundPaused(ctx, s.district)
 	if err != nil {
 		return false, err
 	}
@@ -132,7 +132,7 @@ func (s *session) prepare(ctx context.Context, caughtUp func()) (canRun bool, er
 	}
 
 	// Read the stored cursors, because another node may have done the work already.
-	cursors, err := s.dispatcher.store.Cursors(ctx, s.district)
+	cursors, err := s.dispatcher.Store.Cursors(ctx, s.district)
 	if err != nil {
 		return false, err
 	}
@@ -142,7 +142,7 @@ func (s *session) prepare(ctx context.Context, caughtUp func()) (canRun bool, er
 	}
 
 	// Waiting for a held lease can take a whole period, and must not keep other sessions from starting.
-	s.lease = s.dispatcher.leases.Among(cursors[s.district], s.district, s.sub.Name)
+	s.lease = s.dispatcher.Leases.Among(cursors[s.district], s.district, s.sub.Name)
 	if s.lease.IsHeld() {
 		caughtUp()
 	}
@@ -220,7 +220,7 @@ func (s *session) load(ctx context.Context) error {
 
 	// Refresh the configuration log, because another node may have paused the district's deliveries, and handleItem
 	// checks only the cached copy.
-	state, err := s.dispatcher.configLogs.Refresh(ctx, s.district)
+	state, err := s.dispatcher.ConfigLogs.Refresh(ctx, s.district)
 	if err != nil {
 		return err
 	}
@@ -298,7 +298,7 @@ const gapDelay = time.Millisecond
 // It also returns nil if ctx is done, or if an epoch could not be announced. After an error, a later session resumes
 // from the stored cursor. Handlers may still be running when dispatch returns, and the caller must wait for them.
 func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) error {
-	idle := time.NewTicker(s.dispatcher.leases.RenewalInterval())
+	idle := time.NewTicker(s.dispatcher.Leases.RenewalInterval())
 	defer idle.Stop()
 
 	readAtLastCleanup := s.reader.Position()
@@ -359,7 +359,7 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 			return nil
 		}
 
-		// s.wakeup is signalled when a commit contains entries that the subscriber wants, when the scheduler finds work
+		// s.Wakeup is signalled when a commit contains entries that the subscriber wants, when the scheduler finds work
 		// for the subscriber, or when another session is waiting to start.
 		select {
 		case <-ctx.Done():
@@ -449,7 +449,7 @@ func (s *session) enqueue(ctx context.Context, item queueItem) {
 		s.unstarted.Done()
 		s.drain(ctx, id, true)
 	})
-	if s.dispatcher.clock.IsVirtual() {
+	if s.dispatcher.Clock.IsVirtual() {
 		s.handlers.Wait()
 	}
 }
@@ -499,7 +499,7 @@ func (s *session) dequeue(id uuid.UUID, err error) (hasMore bool) {
 // A handler's failure is stored rather than returned. An error from handleItem means that the session must end.
 func (s *session) handleItem(ctx context.Context, item queueItem) error {
 	// Check for each item, because a restore or a relocation may have paused deliveries during the session.
-	isPaused, err := s.dispatcher.epochs.IsOutboundPaused(ctx, s.district)
+	isPaused, err := s.dispatcher.Epochs.IsOutboundPaused(ctx, s.district)
 	if err != nil {
 		return err
 	}

@@ -30,14 +30,14 @@ func AttachmentName(commitment journal.Commitment) string { return hex.EncodeToS
 // Call it after the entry is committed. Failures are only logged, because [Cases.RemoveUnusedUploads] marks any missed
 // files later.
 func (cs *Cases) KeepAttachments(ctx context.Context, e *journal.Entry) {
-	if cs.attachments == nil || e.Kind == journal.Erased {
+	if cs.Attachments == nil || e.Kind == journal.Erased {
 		return
 	}
 
 	ctx = context.WithoutCancel(ctx) // the entry is committed, so continue even if the caller has given up
 	for _, file := range record.FilesOf(e.Documents) {
-		if err := cs.attachments.Attach(ctx, AttachmentName(file)); err != nil {
-			health.LogError(ctx, cs.log, "cannot store a submitted attachment", "", err)
+		if err := cs.Attachments.Attach(ctx, AttachmentName(file)); err != nil {
+			health.LogError(ctx, cs.Log, "cannot store a submitted attachment", "", err)
 		}
 	}
 }
@@ -113,7 +113,7 @@ func (cs *Cases) filesOfAncestors(ctx context.Context, key store.Key) (files []j
 		}
 
 		key = record.CaseKey(parent.District, parent.Case)
-		private, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
+		private, err := store.PrivateOf(ctx, cs.Store, key.District, key.Case)
 		if err != nil {
 			return nil, err
 		}
@@ -124,7 +124,7 @@ func (cs *Cases) filesOfAncestors(ctx context.Context, key store.Key) (files []j
 // isAttached reports whether an uploaded file has been submitted to a case in any district. ignored is the id of one
 // case to skip, or uuid.Nil to skip none.
 func (cs *Cases) isAttached(ctx context.Context, attachment journal.Commitment, ignored uuid.UUID) (bool, error) {
-	districts, err := cs.store.Districts(ctx)
+	districts, err := cs.Store.Districts(ctx)
 	if err != nil {
 		return false, err
 	}
@@ -132,7 +132,7 @@ func (cs *Cases) isAttached(ctx context.Context, attachment journal.Commitment, 
 	isOther := func(id uuid.UUID) bool { return id != ignored }
 	for _, district := range districts {
 		// Two results are enough, because at most one of them is the ignored case.
-		cases, err := cs.store.Search(ctx, district.Name, record.FileSearchText(attachment), 2)
+		cases, err := cs.Store.Search(ctx, district.Name, record.FileSearchText(attachment), 2)
 		if err != nil {
 			return false, err
 		}
@@ -150,21 +150,21 @@ func (cs *Cases) isAttached(ctx context.Context, attachment journal.Commitment, 
 // health monitor instead. No case depends on the cleanup, so unreachable file storage must not make the engine's
 // background work return an error.
 func (cs *Cases) RemoveUnusedUploads(ctx context.Context) (again bool, err error) {
-	now := cs.localNow()
+	now := cs.LocalNow()
 	last := cs.uploadsCleanedAt.Load()
 	ranLately := last != nil && now.Sub(*last) < uploadCleanupInterval
-	if cs.attachments == nil || ranLately {
+	if cs.Attachments == nil || ranLately {
 		return false, nil
 	}
-	if _, err := cs.clock.Now(ctx); err != nil { // a clock that has jumped ahead would make every upload seem expired
+	if _, err := cs.Clock.Now(ctx); err != nil { // a clock that has jumped ahead would make every upload seem expired
 		return false, nil
 	}
 	cs.uploadsCleanedAt.Store(&now)
 
-	ctx, done := cs.epochs.UntilRolledBack(ctx)
+	ctx, done := cs.Epochs.UntilRolledBack(ctx)
 	defer done()
 	failure := cs.removeUnattached(ctx, now)
-	cs.health.ReportFailure(ctx, new(health.FailureLog), "", failure,
+	cs.Health.ReportFailure(ctx, new(health.FailureLog), "", failure,
 		"cannot delete attachments that were never submitted")
 	cs.RemoveHeldFiles(ctx)
 	return false, nil
@@ -173,12 +173,12 @@ func (cs *Cases) RemoveUnusedUploads(ctx context.Context) (again bool, err error
 // removeUnattached deletes the expired uploads that no case uses. If an expired upload was submitted to a case but
 // never marked as in use, removeUnattached marks it instead of deleting it.
 func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
-	expired, err := cs.attachments.Unattached(ctx, now.Add(-AttachmentLifetime-uploadCleanupInterval))
+	expired, err := cs.Attachments.Unattached(ctx, now.Add(-AttachmentLifetime-uploadCleanupInterval))
 	if err != nil || len(expired) == 0 {
 		return err
 	}
 	// The original of a restored database may have submitted such an upload, in a case that the copy lacks.
-	unapproved, err := cs.districts.Unapproved(ctx)
+	unapproved, err := cs.Districts.Unapproved(ctx)
 	if err != nil {
 		return err
 	}
@@ -196,9 +196,9 @@ func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
 		}
 
 		if isHandedIn { // KeepAttachments failed or was interrupted
-			err = cs.attachments.Attach(ctx, name)
+			err = cs.Attachments.Attach(ctx, name)
 		} else if len(unapproved) == 0 {
-			_, err = cs.removeOwn(ctx, cs.attachments, name)
+			_, err = cs.removeOwn(ctx, cs.Attachments, name)
 		}
 		if err != nil {
 			return err

@@ -34,11 +34,11 @@ func uploadItem(identity store.FileIdentity, name string) string { return identi
 
 // belongsToOriginal reports whether the database began as a copy, and has not stored the named file itself.
 func (cs *Cases) belongsToOriginal(ctx context.Context, name string) (bool, error) {
-	identity, err := FileIdentity(ctx, cs.store)
+	identity, err := FileIdentity(ctx, cs.Store)
 	if err != nil || identity.CopyOf == "" {
 		return false, err
 	}
-	isOwn, err := kv.File.Has(ctx, cs.store, kv.WholeStore, uploadItem(identity, name))
+	isOwn, err := kv.File.Has(ctx, cs.Store, kv.WholeStore, uploadItem(identity, name))
 	return !isOwn, err
 }
 

@@ -48,16 +48,16 @@ func (cs *Cases) ReleaseAttachments(
 	if len(held) == 0 {
 		return nil
 	}
-	return kv.Write(ctx, cs.store, key.District, held...)
+	return kv.Write(ctx, cs.Store, key.District, held...)
 }
 
 // mayShareFiles reports whether another database may need the files of a district.
 func (cs *Cases) mayShareFiles(ctx context.Context, district string) (bool, error) {
-	state, err := cs.configLogs.Refresh(ctx, district)
+	state, err := cs.ConfigLogs.Refresh(ctx, district)
 	if err != nil || !state.AwaitsApproval() {
 		return false, err
 	}
-	isOwn, err := kv.Restore.Has(ctx, cs.store, kv.WholeStore, ownAttachmentsItem(state))
+	isOwn, err := kv.Restore.Has(ctx, cs.Store, kv.WholeStore, ownAttachmentsItem(state))
 	return !isOwn, err
 }
 
@@ -76,10 +76,10 @@ func ownAttachmentsItem(state *configlog.State) string {
 // RemoveHeldFiles deletes the files that [Cases.ReleaseAttachments] has held in districts that are now approved. It
 // reports a failure to the health monitor, and the next call tries again.
 func (cs *Cases) RemoveHeldFiles(ctx context.Context) {
-	if cs.attachments == nil {
+	if cs.Attachments == nil {
 		return
 	}
-	held, err := kv.HeldFile.Items(ctx, cs.store, "")
+	held, err := kv.HeldFile.Items(ctx, cs.Store, "")
 	for _, item := range held {
 		if failure := cs.removeHeld(ctx, item); failure != nil {
 			err = errors.Join(err, failure)
@@ -87,7 +87,7 @@ func (cs *Cases) RemoveHeldFiles(ctx context.Context) {
 		}
 	}
 	if err != nil {
-		cs.health.ReportFailure(ctx, new(health.FailureLog), "", err, "cannot delete attachments that were erased")
+		cs.Health.ReportFailure(ctx, new(health.FailureLog), "", err, "cannot delete attachments that were erased")
 	}
 }
 
@@ -96,8 +96,8 @@ func (cs *Cases) removeHeld(ctx context.Context, held store.Item) error {
 	if err != nil || mayShare {
 		return err
 	}
-	if isRemoved, err := cs.removeOwn(ctx, cs.attachments, held.Name); err != nil || !isRemoved {
+	if isRemoved, err := cs.removeOwn(ctx, cs.Attachments, held.Name); err != nil || !isRemoved {
 		return err
 	}
-	return kv.HeldFile.Delete(ctx, cs.store, held.District, held.Name)
+	return kv.HeldFile.Delete(ctx, cs.Store, held.District, held.Name)
 }

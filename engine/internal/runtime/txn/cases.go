@@ -71,19 +71,7 @@ type Config struct {
 // Each engine instance has one long-lived Cases. A read-only query may also get a temporary Cases of its own; see
 // Config.Below.
 type Cases struct {
-	store           store.Store
-	attachments     store.Attachments
-	machines        *catalogue.Machines
-	configLogs      *directory.ConfigLogs
-	districts       *directory.Districts
-	health          *health.Monitor
-	clock           *clock.Clock
-	epochs          *epoch.Tracker
-	log             *slog.Logger
-	localNow        func() time.Time
-	instantDelivery bool
-	onCommit        func(Committed)
-	onDamage        func(store.Key)
+	Config
 
 	committer *batch.Committer
 	reader    store.Store // see [Cases.Reader]
@@ -105,24 +93,12 @@ type Cases struct {
 // config.Below to the permanent Cases, whose cached journals are then reused.
 func New(config Config) *Cases {
 	cs := &Cases{
-		store:           config.Store,
-		attachments:     config.Attachments,
-		machines:        config.Machines,
-		configLogs:      config.ConfigLogs,
-		districts:       config.Districts,
-		health:          config.Health,
-		clock:           config.Clock,
-		epochs:          config.Epochs,
-		log:             config.Log,
-		localNow:        config.LocalNow,
-		instantDelivery: config.InstantDelivery,
-		onCommit:        config.OnCommit,
-		onDamage:        config.OnDamage,
-		committer:       batch.NewCommitter(config.Store, config.Health.BeginCommit),
-		written:         newWriteCache(),
-		numbers:         cache.NewRecent[numberKey, uuid.UUID](numberGeneration),
-		locks:           caseLocks{held: map[store.Key]*caseLock{}},
-		assignments:     caseLocks{held: map[store.Key]*caseLock{}},
+		Config:      config,
+		committer:   batch.NewCommitter(config.Store, config.Health.BeginCommit),
+		written:     newWriteCache(),
+		numbers:     cache.NewRecent[numberKey, uuid.UUID](numberGeneration),
+		locks:       caseLocks{held: map[store.Key]*caseLock{}},
+		assignments: caseLocks{held: map[store.Key]*caseLock{}},
 	}
 
 	if below := config.Below; below != nil {
@@ -133,7 +109,7 @@ func New(config Config) *Cases {
 		cs.reader = config.Store
 		cs.long = below.long
 		cs.page = cache.NewRecent[store.Key, *record.Journal](PageWithRelatives)
-		cs.onDamage = below.noteDamage
+		cs.OnDamage = below.noteDamage
 	} else {
 		cs.long = newLongJournals(config.Store)
 		cs.reader = cs.long
@@ -192,7 +168,7 @@ func (cs *Cases) Forget(key store.Key) {
 // noteDamage removes a case with a damaged journal from the caches, and reports the case to Config.OnDamage.
 func (cs *Cases) noteDamage(key store.Key) {
 	cs.Forget(key)
-	cs.onDamage(key)
+	cs.OnDamage(key)
 }
 
 // Commits returns the number of batch commits that cs has sent to the store, and their total duration. It does not
@@ -207,7 +183,7 @@ const commandTimeout = 8 * time.Second
 // out, the command may or may not have been committed. For an in-process store such as SQLite, which limits its own
 // waits, LimitCommand returns ctx unchanged.
 func (cs *Cases) LimitCommand(ctx context.Context) (context.Context, context.CancelFunc) {
-	if _, isServer := cs.store.(store.WallClock); !isServer {
+	if _, isServer := cs.Store.(store.WallClock); !isServer {
 		return ctx, func() {}
 	}
 	return context.WithTimeout(ctx, commandTimeout)

@@ -51,7 +51,7 @@ func (cs *Cases) KeepsReasons(ctx context.Context, c *casefile.Case, at time.Tim
 	if !c.Ended() {
 		return true, nil
 	}
-	state, err := cs.configLogs.Refresh(ctx, c.District)
+	state, err := cs.ConfigLogs.Refresh(ctx, c.District)
 	if err != nil {
 		return false, err
 	}
@@ -60,7 +60,7 @@ func (cs *Cases) KeepsReasons(ctx context.Context, c *casefile.Case, at time.Tim
 		return true, nil
 	}
 
-	if !c.WasEndedByParent() || cs.configLogs.HasLeft(ctx, c.Parent.District) {
+	if !c.WasEndedByParent() || cs.ConfigLogs.HasLeft(ctx, c.Parent.District) {
 		return false, nil
 	}
 	parent, err := cs.ReadCase(ctx, record.CaseKey(c.Parent.District, c.Parent.Case))
@@ -79,7 +79,7 @@ func (cs *Cases) HasLostReasons(ctx context.Context, c *casefile.Case) (bool, er
 	if c.EndingSeq() == 0 || c.EndingSeq() == c.Seq {
 		return false, nil
 	}
-	state, err := cs.configLogs.Get(ctx, c.District)
+	state, err := cs.ConfigLogs.Get(ctx, c.District)
 	if err != nil {
 		return false, err
 	}
@@ -109,7 +109,7 @@ func (cs *Cases) HasLostReasons(ctx context.Context, c *casefile.Case) (bool, er
 // and attachments that the given entry lists. It also deletes the drafts that officers have saved for the case, unless
 // the entry is the engine's.
 func (cs *Cases) eraseInCase(ctx context.Context, key store.Key, entry *journal.Entry) error {
-	if err := cs.ReleaseAttachments(ctx, cs.attachments, key, entry); err != nil {
+	if err := cs.ReleaseAttachments(ctx, cs.Attachments, key, entry); err != nil {
 		return err
 	}
 
@@ -118,7 +118,7 @@ func (cs *Cases) eraseInCase(ctx context.Context, key store.Key, entry *journal.
 	if entry.Actor != journal.Engine {
 		// Ignore ErrReadOnly, which comes from a query that applies a pending erasure only in memory. The real erasure
 		// deletes the drafts later.
-		if err := kv.EraseCase(ctx, cs.store, key); err != nil && !errors.Is(err, store.ErrReadOnly) {
+		if err := kv.EraseCase(ctx, cs.Store, key); err != nil && !errors.Is(err, store.ErrReadOnly) {
 			return err
 		}
 	}
@@ -144,7 +144,7 @@ func (cs *Cases) eraseInChild(
 	ctx context.Context, parent *LoadedCase, ref *casefile.Child, erasure *journal.Entry, names []string,
 ) error {
 	// Skip a district that was relocated to another database, because its copy here is read-only.
-	if cs.configLogs.HasLeft(ctx, ref.District) {
+	if cs.ConfigLogs.HasLeft(ctx, ref.District) {
 		return nil
 	}
 	key := record.CaseKey(ref.District, ref.ID)
@@ -233,7 +233,7 @@ func namesInChild(parent, child *procedure.Machine, ref *casefile.Child, names [
 func (cs *Cases) valuesToErase(
 	ctx context.Context, key store.Key, erasure *journal.Entry, names []string, isForeign bool,
 ) ([]journal.Document, error) {
-	private, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
+	private, err := store.PrivateOf(ctx, cs.Store, key.District, key.Case)
 	if err != nil {
 		return nil, err
 	}
@@ -295,7 +295,7 @@ func (cs *Cases) valuesToErase(
 // EraseOwn deletes from one case the personal values that entry, the record of an erasure, lists. It does not touch
 // other values of the same name, attachments or child cases.
 func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *journal.Entry) error {
-	private, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
+	private, err := store.PrivateOf(ctx, cs.Store, key.District, key.Case)
 	if err != nil {
 		return err
 	}
@@ -326,7 +326,7 @@ func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *journal.Ent
 		if r.name == record.ApplicantName {
 			names = append(names, store.HandleName)
 		}
-		if _, err := cs.store.Erase(ctx, key.District, key.Case, r.first, r.last, names...); err != nil {
+		if _, err := cs.Store.Erase(ctx, key.District, key.Case, r.first, r.last, names...); err != nil {
 			return err
 		}
 	}

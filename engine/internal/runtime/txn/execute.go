@@ -75,10 +75,10 @@ func (cs *Cases) Send(
 	ctx context.Context, to store.Key, cmd *decider.Command, sentAt time.Time, inherited []store.PrivateValue,
 ) error {
 	// The command takes effect now, when it is delivered. The exception is a read-only query, which delivers pending
-	// commands in memory (instantDelivery) and dates them when they were sent.
+	// commands in memory (InstantDelivery) and dates them when they were sent.
 	at := sentAt
-	if !cs.instantDelivery {
-		now, err := cs.clock.Now(ctx)
+	if !cs.InstantDelivery {
+		now, err := cs.Clock.Now(ctx)
 		if err != nil {
 			return err
 		}
@@ -89,7 +89,7 @@ func (cs *Cases) Send(
 	// The recipient has no record of the sender, as when a restore has lost a parent's request for a child in another
 	// district. Drop the message, because retrying would not help and would block the sender's later messages.
 	if errors.Is(err, decider.ErrNotRelated) {
-		cs.log.ErrorContext(ctx, "dropped a message between unrelated cases",
+		cs.Log.ErrorContext(ctx, "dropped a message between unrelated cases",
 			"district", to.District, "case", to.Case.String(), "error", err)
 		return nil
 	}

@@ -27,7 +27,7 @@ func (cs *Cases) FormulaInputs(
 	}
 	if slices.ContainsFunc(c.Data, isInput) || (c.Pending != nil && slices.ContainsFunc(c.Pending.Data, isInput)) {
 		key := record.CaseKey(c.District, c.ID)
-		stored, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
+		stored, err := store.PrivateOf(ctx, cs.Store, key.District, key.Case)
 		if err != nil {
 			return nil, err
 		}

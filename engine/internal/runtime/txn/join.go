@@ -12,7 +12,7 @@ import (
 // CheckJoin returns nil if the store can run a caller's own SQL in the same database transaction as a command; see
 // Target.InTx. Otherwise the error says why the store cannot.
 func (cs *Cases) CheckJoin() error {
-	if joiner, ok := cs.store.(store.Joiner); ok {
+	if joiner, ok := cs.Store.(store.Joiner); ok {
 		return joiner.CheckJoin()
 	}
 	return errors.New("the store has no SQL transactions")
@@ -40,7 +40,7 @@ func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outco
 	// lock as soon as the context given to inTx ends. OnceFunc keeps Close from unlocking a second time.
 	unlock := sync.OnceFunc(tx.unlock)
 	tx.unlock = unlock
-	outcome, err := cases.store.(store.Joiner).CommitWith(ctx, change, func(ctx context.Context, sqlTx *sql.Tx) error {
+	outcome, err := cases.Store.(store.Joiner).CommitWith(ctx, change, func(ctx context.Context, sqlTx *sql.Tx) error {
 		cancelUnlock := context.AfterFunc(ctx, unlock)
 		defer cancelUnlock()
 		return inTx(ctx, sqlTx, tx.Result.Entry)
@@ -53,7 +53,7 @@ func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outco
 	// Report the commit to the health monitor here, because it bypassed the committer, which normally does that. If the
 	// caller has cancelled, the result says nothing about the store.
 	if ctx.Err() == nil {
-		endCommit := cases.health.BeginCommit([]store.Change{change})
+		endCommit := cases.Health.BeginCommit([]store.Change{change})
 		endCommit(err)
 	}
 	if err != nil {
@@ -67,7 +67,7 @@ func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outco
 // first time. replayOrFail then returns [store.Replayed] with the original entry. Otherwise it returns the failed
 // outcome and its error.
 func (tx *Txn) replayOrFail(ctx context.Context, change *store.Change, failed store.Outcome) (store.Outcome, error) {
-	first, err := tx.cases.store.Command(ctx, change.Row.District, change.Command())
+	first, err := tx.cases.Store.Command(ctx, change.Row.District, change.Command())
 	if errors.Is(err, store.ErrNotFound) {
 		return failed, failed.Err
 	}

@@ -18,7 +18,7 @@ import (
 //
 // Peek refreshes the district's configuration first, and does not lock or create the case.
 func (cs *Cases) Peek(ctx context.Context, target Target) (*LoadedCase, error) {
-	configLog, err := cs.configLogs.Refresh(ctx, target.District)
+	configLog, err := cs.ConfigLogs.Refresh(ctx, target.District)
 	if err != nil {
 		return nil, err
 	}
@@ -29,7 +29,7 @@ func (cs *Cases) Peek(ctx context.Context, target Target) (*LoadedCase, error) {
 // the store where it can: it trusts the cache, and assumes that a case being opened does not exist yet. A wrong guess
 // is harmless, because [Txn.Commit] detects it and loads again with mustRead set.
 func (cs *Cases) load(ctx context.Context, target *Target, mustRead bool) (*LoadedCase, error) {
-	configLog, err := cs.configLogs.Get(ctx, target.District)
+	configLog, err := cs.ConfigLogs.Get(ctx, target.District)
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ func (cs *Cases) load(ctx context.Context, target *Target, mustRead bool) (*Load
 func (cs *Cases) cachedCase(
 	ctx context.Context, target *Target, configLog *configlog.State, written writtenCase,
 ) (*LoadedCase, error) {
-	machine, err := cs.machines.Of(ctx, written.file)
+	machine, err := cs.Machines.Of(ctx, written.file)
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +95,7 @@ func (cs *Cases) addCalendar(
 	// The node that wrote the case may have seen a newer configuration than this node has.
 	version := loaded.Case.Calendar
 	if configLog.Calendar(version) == nil {
-		configLog, err = cs.configLogs.Refresh(ctx, key.District)
+		configLog, err = cs.ConfigLogs.Refresh(ctx, key.District)
 		if err != nil {
 			return err
 		}
@@ -120,7 +120,7 @@ func (cs *Cases) newCase(ctx context.Context, target *Target, configLog *configl
 	now := directory.AfterLastRecord(configLog, target.At)
 	version := cmp.Or(target.Version, configLog.Timeline.At(now).Version(target.Procedure))
 	if version == 0 { // the procedure may have been adopted since configLog was read
-		configLog, err = cs.configLogs.Refresh(ctx, target.District)
+		configLog, err = cs.ConfigLogs.Refresh(ctx, target.District)
 		if err != nil {
 			return nil, err
 		}
@@ -147,6 +147,6 @@ func (cs *Cases) newCase(ctx context.Context, target *Target, configLog *configl
 		return nil, fmt.Errorf("%q does not run %q: %w", target.District, target.Procedure, store.ErrNotFound)
 	}
 
-	published, err := cs.machines.Find(ctx, target.Procedure, version)
+	published, err := cs.Machines.Find(ctx, target.Procedure, version)
 	return &LoadedCase{Case: target.Open.Clone(), Machine: published.Machine, Calendar: cal, configLog: configLog}, err
 }

@@ -23,7 +23,7 @@ func (cs *Cases) NamedOfficers(ctx context.Context, state *configlog.State, text
 
 	people := map[string]organisation.Person{}
 	for _, district := range districts {
-		items, err := kv.Name.Items(ctx, cs.store, district)
+		items, err := kv.Name.Items(ctx, cs.Store, district)
 		if err != nil {
 			return nil, err
 		}

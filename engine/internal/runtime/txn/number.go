@@ -27,7 +27,7 @@ func (cs *Cases) GuessID(ctx context.Context, district string, number store.Numb
 	if id, isCached := cs.numbers.Get(numberKey{district, number}); isCached {
 		return id, nil
 	}
-	return cs.store.CaseByNumber(ctx, district, number)
+	return cs.Store.CaseByNumber(ctx, district, number)
 }
 
 // admits reports whether a case with the given number can be the target.

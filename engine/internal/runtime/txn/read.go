@@ -84,7 +84,7 @@ func (cs *Cases) ReadCases(ctx context.Context, keys []store.Key) ([]Read, error
 	if len(keys) == 0 { // skip the store, as when the last page of Each is empty
 		return nil, nil
 	}
-	stored, err := readByDistrict(ctx, cs.store, keys, cs.reader.Load)
+	stored, err := readByDistrict(ctx, cs.Store, keys, cs.reader.Load)
 	if err != nil {
 		return nil, err
 	}
@@ -156,7 +156,7 @@ func (cs *Cases) caseOf(ctx context.Context, key store.Key, stored *store.Loaded
 	if err != nil {
 		return nil, err
 	}
-	machine, err := cs.machines.Of(ctx, folded.Case)
+	machine, err := cs.Machines.Of(ctx, folded.Case)
 	if err != nil {
 		return nil, err
 	}
@@ -213,7 +213,7 @@ func (c *LoadedCase) Stored() StoredCase {
 // Rows returns the database rows of the given cases in order, like [store.Cases.Rows]. It makes one call per district
 // if the store prefers that.
 func (cs *Cases) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	return readByDistrict(ctx, cs.store, keys, cs.store.Rows)
+	return readByDistrict(ctx, cs.Store, keys, cs.Store.Rows)
 }
 
 // readByDistrict calls a batch read function for keys that may belong to several districts, and returns the values in
@@ -255,7 +255,7 @@ func readByDistrict[V any](
 // CaseRow returns the database row of a case, without reading its journal. It returns store.ErrNotFound if the case
 // does not exist.
 func (cs *Cases) CaseRow(ctx context.Context, k store.Key) (store.Row, error) {
-	return store.Case(ctx, cs.store, k.District, k.Case)
+	return store.Case(ctx, cs.Store, k.District, k.Case)
 }
 
 // Number returns the public number of a case. The number never changes, so it is taken from the cache if possible.
@@ -368,13 +368,13 @@ func (cs *Cases) Predecessor(
 	}
 
 	builder := casefile.PredecessorBuilder{Number: number.String()}
-	if _, err := WalkJournal(ctx, cs.store, key, math.MaxInt64, builder.Step); err != nil {
+	if _, err := WalkJournal(ctx, cs.Store, key, math.MaxInt64, builder.Step); err != nil {
 		return journal.Predecessor{}, err
 	}
 
 	// The facts depend on when officers were on leave, which the configuration log records. Read that log after the
 	// journal, so that it covers the time of every entry.
-	state, err := cs.configLogs.Refresh(ctx, key.District)
+	state, err := cs.ConfigLogs.Refresh(ctx, key.District)
 	if err != nil {
 		return journal.Predecessor{}, err
 	}
@@ -403,7 +403,7 @@ func (cs *Cases) ReplacementOf(
 			break
 		}
 
-		followers, err := cs.store.Followers(ctx, district, uuid.MustParse(c.ID))
+		followers, err := cs.Store.Followers(ctx, district, uuid.MustParse(c.ID))
 		// The successor district may be in another database, and then has no followers here. Stores must return an
 		// empty list in that situation, so ErrNotFound is tolerated only as a precaution.
 		if err != nil && !errors.Is(err, store.ErrNotFound) {

@@ -74,12 +74,12 @@ type relative struct {
 // cannot be read, the journals stay empty. If the district does not exist or has been relocated to another database,
 // the journals are marked IsAbsent.
 func (cs *Cases) loadElsewhere(ctx context.Context, district string, relatives []relative) {
-	if err := cs.districts.Reach(ctx, district); err != nil {
+	if err := cs.Districts.Reach(ctx, district); err != nil {
 		return
 	}
 
 	// A relocated district leaves only an outdated copy in this database.
-	state, err := cs.configLogs.Recent(ctx, district)
+	state, err := cs.ConfigLogs.Recent(ctx, district)
 	isGone := errors.Is(err, store.ErrNotFound) || (err == nil && state.HasLeft())
 	if isGone {
 		for _, r := range relatives {
@@ -131,11 +131,11 @@ func (cs *Cases) journalOf(
 		return history.Journal{IsAbsent: errors.Is(err, store.ErrNotFound)}, nil
 	}
 
-	machine, err := cs.machines.Of(ctx, folded.Case)
+	machine, err := cs.Machines.Of(ctx, folded.Case)
 	if err != nil {
 		return history.Journal{}, err
 	}
-	former, err := cs.machines.Former(ctx, folded.Case)
+	former, err := cs.Machines.Former(ctx, folded.Case)
 	if err != nil {
 		return history.Journal{}, err
 	}
@@ -155,7 +155,7 @@ func (tx *Txn) History(ctx context.Context) (*history.History, error) {
 	if err != nil {
 		return nil, err
 	}
-	former, err := tx.cases.machines.Former(ctx, loaded.Case)
+	former, err := tx.cases.Machines.Former(ctx, loaded.Case)
 	if err != nil {
 		return nil, err
 	}

@@ -33,5 +33,5 @@ func (cs *Cases) UpdateLinks(ctx context.Context, key store.Key, e *journal.Entr
 	if earlier == nil {
 		return nil
 	}
-	return kv.Successor.Put(ctx, cs.store, earlier.District, earlier.Case, key)
+	return kv.Successor.Put(ctx, cs.Store, earlier.District, earlier.Case, key)
 }

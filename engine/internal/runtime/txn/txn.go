@@ -181,7 +181,7 @@ func (tx *Txn) HasEntry(ctx context.Context, etag record.ETag) (bool, error) {
 // that etag.Seq is below the case's latest sequence number. The entry is read from the store, because the loaded case
 // has only the hash of its latest entry.
 func (tx *Txn) hasEarlierEntry(ctx context.Context, etag record.ETag) (bool, error) {
-	for rec, err := range tx.cases.store.Journal(ctx, tx.target.District, tx.target.Case, etag.Seq-1) {
+	for rec, err := range tx.cases.Store.Journal(ctx, tx.target.District, tx.target.Case, etag.Seq-1) {
 		if err != nil {
 			return false, err
 		}
@@ -301,8 +301,8 @@ func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale b
 	// refresh its configuration before refusing.
 	//
 	// Temporary nodes that only copy a store or answer a query are exempt. For them, IsGuarding is false.
-	if known.HasLeft() && cases.epochs.IsGuarding() {
-		latest, err := cases.configLogs.Refresh(ctx, key.District)
+	if known.HasLeft() && cases.Epochs.IsGuarding() {
+		latest, err := cases.ConfigLogs.Refresh(ctx, key.District)
 		if err != nil {
 			return false, err
 		}
@@ -313,14 +313,14 @@ func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale b
 	}
 
 	// Fail if a database restore has signed out all users since the caller was authenticated.
-	if err := cases.configLogs.CheckPins(ctx, known); err != nil {
+	if err := cases.ConfigLogs.CheckPins(ctx, known); err != nil {
 		return false, err
 	}
 
 	// CheckPosition below detects a database rollback by testing whether the new entries reused log positions that this
 	// node had already seen. Note the last seen position before sending, because a concurrent commit could advance it
 	// afterwards and cause a false alarm.
-	logEnd := cases.epochs.LastSeen(key.District)
+	logEnd := cases.Epochs.LastSeen(key.District)
 	outcome, err := tx.send(ctx, change)
 	if err != nil {
 		cases.written.Delete(key) // the change may have been stored despite the error
@@ -338,7 +338,7 @@ func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale b
 		return true, tx.prepareRetry(ctx, &change, &outcome)
 	default: // store.Won, because send returns store.Failed as an error
 		lastPosition := outcome.Position + int64(len(change.Entries)) - 1
-		cases.epochs.CheckPosition(ctx, known, logEnd, outcome.Position, lastPosition)
+		cases.Epochs.CheckPosition(ctx, known, logEnd, outcome.Position, lastPosition)
 		tx.finish(&change, &outcome)
 		return false, nil
 	}
@@ -357,7 +357,7 @@ func (tx *Txn) prepareRetry(ctx context.Context, change *store.Change, conflict 
 	// A conflict on a cached case suggests that another node also writes to this district. Pause the caching, because
 	// more cached cases would cause more conflicts.
 	if tx.Loaded.fromCache {
-		cases.written.markShared(district, cases.localNow())
+		cases.written.markShared(district, cases.LocalNow())
 	}
 
 	// A conflict usually means that another writer changed the case. If the case is unchanged, or the configuration log
@@ -365,12 +365,12 @@ func (tx *Txn) prepareRetry(ctx context.Context, change *store.Change, conflict 
 	caseUnchanged := conflict.Seq == change.Expect
 	configLogShrank := conflict.ConfigLog < known.Position
 	if caseUnchanged || configLogShrank {
-		if err := cases.epochs.CheckConfigLog(ctx, known); err != nil {
+		if err := cases.Epochs.CheckConfigLog(ctx, known); err != nil {
 			return err
 		}
 	}
 
-	_, err := cases.configLogs.Refresh(ctx, district)
+	_, err := cases.ConfigLogs.Refresh(ctx, district)
 	return err
 }
 
@@ -391,9 +391,9 @@ func (tx *Txn) finish(change *store.Change, won *store.Outcome) {
 	cases := tx.cases
 	written := writtenCase{file: tx.Result.After, number: tx.Result.Number, head: tx.Result.Head}
 	written.records = tx.Loaded.recordsAfter(change.Entries)
-	cases.written.remember(tx.target.Key, written, cases.localNow())
+	cases.written.remember(tx.target.Key, written, cases.LocalNow())
 	cases.numbers.Put(numberKey{tx.target.District, tx.Result.Number}, tx.target.Case, 1)
-	cases.onCommit(Committed{
+	cases.OnCommit(Committed{
 		Key:     record.KeyOf(&change.Row),
 		First:   won.Position,
 		Entries: tx.Result.Entries,
@@ -414,7 +414,7 @@ func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
 		return nil
 	}
 
-	private, err := store.PrivateOf(ctx, tx.cases.store, tx.target.District, tx.target.Case)
+	private, err := store.PrivateOf(ctx, tx.cases.Store, tx.target.District, tx.target.Case)
 	if err != nil {
 		return err
 	}
@@ -458,7 +458,7 @@ func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
 	// allowed. The caller must still get the first result, so look for the command's id in the store. There is no id if
 	// only timers fired, or if the command came from another case.
 	if tx.command != nil && tx.command.ID != "" {
-		first, err := tx.cases.store.Command(ctx, tx.target.District, uuid.MustParse(tx.command.ID))
+		first, err := tx.cases.Store.Command(ctx, tx.target.District, uuid.MustParse(tx.command.ID))
 		if err == nil {
 			tx.Result = Result{First: &first}
 			return false, nil
@@ -469,7 +469,7 @@ func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
 	}
 
 	// A newer configuration may allow the command. Refresh returns the same pointer if nothing has changed.
-	latest, err := tx.cases.configLogs.Refresh(ctx, tx.target.District)
+	latest, err := tx.cases.ConfigLogs.Refresh(ctx, tx.target.District)
 	if err != nil {
 		return false, err
 	}

@@ -31,7 +31,7 @@ func (tx *Txn) MarkUnchanged(ctx context.Context, cmd *decider.Command, given []
 		known = tx.cases.privateOfPredecessor(ctx, file)
 	}
 	if len(file.Documents)+len(values) > 0 {
-		own, err := store.PrivateOf(ctx, tx.cases.store, tx.target.District, tx.target.Case)
+		own, err := store.PrivateOf(ctx, tx.cases.Store, tx.target.District, tx.target.Case)
 		if err != nil {
 			return err
 		}
@@ -132,9 +132,9 @@ func (cs *Cases) privateOfPredecessor(ctx context.Context, c *casefile.Case) []s
 	if err != nil {
 		return nil
 	}
-	if err := cs.districts.Reach(ctx, key.District); err != nil {
+	if err := cs.Districts.Reach(ctx, key.District); err != nil {
 		return nil
 	}
-	private, _ := store.PrivateOf(ctx, cs.store, key.District, key.Case)
+	private, _ := store.PrivateOf(ctx, cs.Store, key.District, key.Case)
 	return private
 }

@@ -29,7 +29,7 @@ func (cs *Cases) LoadWritten(ctx context.Context, keys []store.Key) ([]store.Loa
 		}
 	}
 	if len(cached) == 0 {
-		return cs.store.Load(ctx, keys)
+		return cs.Store.Load(ctx, keys)
 	}
 
 	// If a row is damaged, there are no rows, and the full read shows which case has the damage.
@@ -44,7 +44,7 @@ func (cs *Cases) LoadWritten(ctx context.Context, keys []store.Key) ([]store.Loa
 			all[places[i]] = store.Loaded{Row: row, Journal: cached[i].records}
 		}
 	}
-	return all, loadMissing(ctx, cs.store, keys, all)
+	return all, loadMissing(ctx, cs.Store, keys, all)
 }
 
 // loadMissing reads from s the case of each keys[i] for which all[i] has no journal yet, and puts it in all[i].
