@@ -220,7 +220,7 @@ func (x *adopter) noteLostHolidays(before []calendar.Closure, start calendar.Dat
 	for _, old := range before {
 		inYear := func(c calendar.Closure) bool { return c.Date.Year() == old.Date.Year() }
 		if !slices.ContainsFunc(next.Data().Closures, inYear) {
-			years = appendNew(years, strconv.Itoa(old.Date.Year()))
+			years = districtconfig.AppendNew(years, strconv.Itoa(old.Date.Year()))
 		}
 		if old.Date >= start && len(old.Hours) == 0 && next.Covers(old.Date) && len(next.Hours(old.Date)) > 0 {
 			days = append(days, next.Zone().FormatDate(old.Date)+" ("+old.Title.In(x.Lang)+")")

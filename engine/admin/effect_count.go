@@ -71,7 +71,7 @@ func (b *effectBuilder) countInPilots(ctx context.Context) error {
 		wards[i] = ward
 		for _, version := range doc.Versions {
 			rollout := VersionChange{Procedure: version.Procedure, Title: version.Title}
-			rollouts[ward.StandardOwner()] = appendNew(rollouts[ward.StandardOwner()], rollout)
+			rollouts[ward.StandardOwner()] = districtconfig.AppendNew(rollouts[ward.StandardOwner()], rollout)
 		}
 	}
 

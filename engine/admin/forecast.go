@@ -101,7 +101,7 @@ func (f *forecaster) run(ctx context.Context, procedures []string) error {
 
 	var standardOwners []*configlog.State
 	for _, change := range f.changes {
-		standardOwners = appendNew(standardOwners, change.before.standardOwner)
+		standardOwners = districtconfig.AppendNew(standardOwners, change.before.standardOwner)
 	}
 	for _, standardOwner := range standardOwners {
 		if err := f.noteScheduledFiles(ctx, standardOwner); err != nil {
@@ -297,7 +297,7 @@ func (x *adopter) forecast(ctx context.Context, machines *catalogue.Machines) er
 
 	var procedures []string
 	for _, subj := range x.subjects {
-		procedures = appendNew(procedures, subj.Procedure)
+		procedures = districtconfig.AppendNew(procedures, subj.Procedure)
 	}
 	return f.run(ctx, procedures)
 }

@@ -86,7 +86,7 @@ func (a *applicant) nudge() (notice i18n.Text, isReminder bool) {
 
 	e := a.FirstWaiting().History.LastNudge()
 	if e.Issues(procedure.Notice) {
-		notice = deref(e.Machine.Event(e.Event)).Title
+		notice = presenter.Deref(e.Machine.Event(e.Event)).Title
 	}
 	return notice, e.Actor == journal.Engine
 }

@@ -71,7 +71,7 @@ func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 		return status{Topic: view.TopicResult, Seq: d.History.ResolvedBy()}
 	}
 	if request == 0 {
-		return status{Topic: view.TopicStatus, Seq: d.Revocation(), Due: deref(progress.Promised)}
+		return status{Topic: view.TopicStatus, Seq: d.Revocation(), Due: presenter.Deref(progress.Promised)}
 	}
 
 	supplement := status{Topic: view.TopicSupplement, Seq: request, Due: waiting.File.StepTimer.Due}
@@ -235,7 +235,7 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 
 		// An applicant was not there to be handed the receipt of a backdated case, or that of a district to which the
 		// case was transferred. A transfer is news only if it has moved the date.
-		isMoved := presented.File.CameByTransfer() && !current.Due.Equal(deref(progress.OriginalDue))
+		isMoved := presented.File.CameByTransfer() && !current.Due.Equal(presenter.Deref(progress.OriginalDue))
 		lacksDate := isMoved || presented.History.MissedReceipt()
 		if lacksDate && !current.Due.IsZero() && isDateReliable(progress) {
 			return difference{topic: view.TopicNewDate}
@@ -331,12 +331,4 @@ func isSameContact(d *presenter.Case, earlier string) bool {
 	copy(commitment[:], decoded)
 	typed := d.PrivateValue(procedure.Phone, commitment)
 	return typed != nil && presenter.ParseContact(string(typed)) == presenter.ParseContact(d.Values()[procedure.Phone])
-}
-
-// deref returns *p, or the zero value if p is nil.
-func deref[T any](p *T) (v T) {
-	if p != nil {
-		v = *p
-	}
-	return v
 }

@@ -53,7 +53,7 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 		Procedure:  summary.Title,
 		Status:     summary.StateTitle,
 		Field:      own.Machine.Sector.In(own.Lang),
-		Unit:       unitTitleOn(own.District, deref(summary.Assignee).Unit, last),
+		Unit:       unitTitleOn(own.District, presenter.Deref(summary.Assignee).Unit, last),
 		Received:   date(own.File.CountsFrom()),
 		Decided:    date(own.History.ResultDate()),
 		HandedOver: date(own.History.HandedOver()),
@@ -140,7 +140,7 @@ func (l *rowList) add(c *presenter.Case) {
 func (l *rowList) sorted() []CaseRow {
 	// The spreadsheet groups the rows by sector and then by procedure. Give all rows of a procedure the same sector, so
 	// that the procedure appears once, whichever versions its cases have.
-	rows := nonNil(l.rows)
+	rows := presenter.NonNil(l.rows)
 	for i := range rows {
 		rows[i].Field = l.fields[i18n.Fold(rows[i].Procedure)].field
 	}

@@ -129,9 +129,9 @@ func (w *CompletedWork) finishWith(c *presenter.Case, entry *journal.Entry, titl
 	w.Did = title.In(c.Lang)
 	w.Done = new(entry.At)
 	w.Entry = new(entry.Seq)
-	w.Issued = nonNil(entry.Issued)
+	w.Issued = presenter.NonNil(entry.Issued)
 
-	w.For = orNull(entry.For)
+	w.For = presenter.OrNull(entry.For)
 	w.ForName = c.NameAt(entry.For, entry.At)
 	// entry.For says on whose behalf the officer acted. NameAt knows only officers, so label the applicant separately.
 	if entry.For == journal.Applicant {
@@ -164,7 +164,7 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 	visit := a.Visits[index]
 	work := newWork(c, visit.Machine)
 	work.Step = new(visit.Step)
-	work.Duty = orNull(visit.State.Duty.In(c.Lang))
+	work.Duty = presenter.OrNull(visit.State.Duty.In(c.Lang))
 	work.Did = i18n.T("Assigned, but not finished").In(c.Lang)
 	work.Held = part.Held.Seconds()
 	work.Overrun = part.Overrun.Seconds()
@@ -190,7 +190,7 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 		if turn != nil {
 			// The step timer does not stop for leave, but the officer's own clock does.
 			due := calendar.Later(visit.Due, a.TurnDue(work.Received, part.At.Add(calendar.Tick), stopsOwnClock))
-			work.Due = timeOrNull(due)
+			work.Due = presenter.TimeOrNull(due)
 			if len(visit.Expiries) > 0 && c.Calendar().Between(visit.Due, due) >= time.Minute {
 				work.StepDue = visit.Due
 			}
@@ -270,7 +270,9 @@ func sumWork(all []datedWork) WorkLog {
 			doc.Returns++
 		}
 
-		at := indexOrLen(doc.Kinds, func(k WorkCount) bool { return k.Procedure == work.Procedure && k.Did == work.Did })
+		at := presenter.IndexOrLen(doc.Kinds, func(k WorkCount) bool {
+			return k.Procedure == work.Procedure && k.Did == work.Did
+		})
 		if at == len(doc.Kinds) {
 			doc.Kinds = append(doc.Kinds, WorkCount{Procedure: work.Procedure, Title: work.Title, Did: work.Did})
 		}

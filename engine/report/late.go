@@ -62,7 +62,7 @@ func (o *overview) lateCases(ctx context.Context, district string) ([]*openCase,
 // that the order is deterministic.
 func (o *overview) compareLate(a, b *openCase) int {
 	byUrgency := view.CompareUrgency(&a.Case, &b.Case)
-	byDue := presenter.CompareTimes(deref(a.EarliestDue), deref(b.EarliestDue))
+	byDue := presenter.CompareTimes(presenter.Deref(a.EarliestDue), presenter.Deref(b.EarliestDue))
 	return cmp.Or(byUrgency, byDue, cmp.Compare(a.ID, b.ID))
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -159,7 +160,7 @@ func (c *call) findInOffices(ctx context.Context, s *survey) (found []finding.Of
 func (s *survey) patterns(found []finding.OfficeFinding) []UnitPatterns {
 	var units []UnitPatterns
 	for _, f := range found {
-		i := indexOrLen(units, func(u UnitPatterns) bool { return u.Unit == f.Unit })
+		i := presenter.IndexOrLen(units, func(u UnitPatterns) bool { return u.Unit == f.Unit })
 		if i == len(units) {
 			units = append(units, UnitPatterns{
 				DistrictTitle: s.Title(), Unit: f.Unit, UnitTitle: s.unitTitleAtEnd(f.Unit),

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/domain/attribution"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -70,10 +71,11 @@ func (b *builder) fitsUnit(log, unit string) bool {
 func (b *builder) matchesQuery(item *Item) bool {
 	q := b.query
 	c := &item.View.Case
-	assignee := deref(c.Assignee)
+	assignee := presenter.Deref(c.Assignee)
 
 	stageFits := fits(q.Procedure, c.Procedure) && fits(q.State, c.State) && fits(q.Outcome, c.Outcome)
-	assigneeFits := b.fitsUnit(item.Case.File.District, assignee.Unit) && fits(q.Officer, deref(assignee.Officer))
+	assigneeFits := b.fitsUnit(item.Case.File.District, assignee.Unit) &&
+		fits(q.Officer, presenter.Deref(assignee.Officer))
 	waitFits := fits(q.Report.WaitsFor, c.WaitsFor) && fits(q.Task, c.Task)
 	if !stageFits || !assigneeFits || !waitFits || !matchesFlags(q, c) {
 		return false
@@ -89,7 +91,8 @@ func (b *builder) matchesQuery(item *Item) bool {
 		return false
 	}
 
-	return q.EarliestDue.Contains(deref(c.EarliestDue)) && q.Opened.Contains(c.Opened) && q.Changed.Contains(c.At)
+	return q.EarliestDue.Contains(presenter.Deref(c.EarliestDue)) &&
+		q.Opened.Contains(c.Opened) && q.Changed.Contains(c.At)
 }
 
 // fits reports whether got passes a filter with the value want. An empty filter accepts everything.
@@ -133,7 +136,7 @@ func matchesFlags(q *view.Query, c *view.Case) bool {
 		return false
 	case q.Report.OtherWaits && !isOtherWait:
 		return false
-	case q.Report.Unassigned && q.Report.Charged == "" && deref(c.Assignee).Officer != nil:
+	case q.Report.Unassigned && q.Report.Charged == "" && presenter.Deref(c.Assignee).Officer != nil:
 		// Unassigned normally selects the cases without an officer. It means something else if Charged is set too;
 		// matchesCharged handles that.
 		return false
@@ -144,14 +147,6 @@ func matchesFlags(q *view.Query, c *view.Case) bool {
 	default:
 		return true
 	}
-}
-
-// deref returns *p, or the zero value if p is nil.
-func deref[T any](p *T) (v T) {
-	if p != nil {
-		v = *p
-	}
-	return v
 }
 
 // matchesSummary reports whether a case may match the query, judging only by its stored summary. It applies the filters

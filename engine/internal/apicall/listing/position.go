@@ -102,7 +102,7 @@ func (b *builder) positionOf(c *view.ListedCase) position {
 	case b.order == store.ByOpening:
 		p.at = c.Opened
 	case b.order == store.ByDue:
-		p.at = deref(c.EarliestDue)
+		p.at = presenter.Deref(c.EarliestDue)
 	case b.order == store.ByChange:
 		p.at = c.At
 	}

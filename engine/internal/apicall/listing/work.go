@@ -115,7 +115,7 @@ func (b *builder) keepLoadedWork(work *workload, district string) {
 		item.View.Confirms = work.confirms(own)
 		item.View.Reviews = !slices.Contains(b.Config.DisabledBuiltins, journal.EventAcceptAnswer) &&
 			decider.AwaitsReviewBy(own.Machine, own.ConfigLog.Timeline, own.File, b.query.Mine, b.At)
-		lacksReader := deref(item.View.Assignee).LacksReader
+		lacksReader := presenter.Deref(item.View.Assignee).LacksReader
 		work.admits[own.File.ID] = lacksReader &&
 			decider.MayAdmit(own.Machine, own.ConfigLog.Timeline, own.File, b.query.Mine, b.At)
 	}
@@ -264,7 +264,7 @@ func (w *workload) includes(item *Item) bool {
 		why = view.WhyWaiting
 	case owner > 0: // people[0] is the officer; the rest are those for whom the officer is substituting
 		why = view.WhySubstitute
-	case deref(deref(listed.Assignee).Officer) == "":
+	case presenter.Deref(presenter.Deref(listed.Assignee).Officer) == "":
 		why = view.WhyUnclaimed
 	default:
 		why = view.WhyHeld
@@ -303,7 +303,7 @@ const noOwner = -1
 //
 // ownerOf returns the index of the first such person. It returns noOwner if there is none, or if the case has ended.
 func (w *workload) ownerOf(item *Item) int {
-	assignee := deref(item.View.Assignee)
+	assignee := presenter.Deref(item.View.Assignee)
 	isOpen := item.View.Outcome == ""
 	// The case may be a request for an opinion. The officer who made the request may not answer it, even as a
 	// substitute for somebody else.
@@ -311,7 +311,7 @@ func (w *workload) ownerOf(item *Item) int {
 		return noOwner
 	}
 
-	officer := deref(assignee.Officer)
+	officer := presenter.Deref(assignee.Officer)
 	for i, person := range w.people {
 		if officer == person {
 			return i
@@ -330,8 +330,8 @@ func (w *workload) ownerOf(item *Item) int {
 // an explanation or confirm a correction.
 func (w *workload) whyWithoutOwner(item *Item) view.WorkReason {
 	c := item.View
-	assignee := deref(c.Assignee)
-	officer := deref(assignee.Officer)
+	assignee := presenter.Deref(c.Assignee)
+	officer := presenter.Deref(assignee.Officer)
 	isOpen := c.Outcome == ""
 	awaitsClaim := isOpen && officer == "" && c.WaitsFor == "" && !c.Suspended
 	// A case that was returned or assigned automatically is not locked to its officer, so colleagues with the role may

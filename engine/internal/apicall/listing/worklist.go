@@ -407,7 +407,7 @@ func (b *builder) countLoaded(ctx context.Context, log string, work *workload) e
 // assigned to one of that officer's units.
 func (b *builder) countHeld(c *view.Case, work *workload) {
 	if c.Assignee != nil && c.WaitsFor == "" && slices.Contains(work.units, c.Assignee.Unit) {
-		b.worklist.Held[[2]string{c.Assignee.Unit, deref(c.Assignee.Officer)}]++
+		b.worklist.Held[[2]string{c.Assignee.Unit, presenter.Deref(c.Assignee.Officer)}]++
 	}
 }
 

@@ -162,7 +162,7 @@ func (c *Case) TimeAllowed() string {
 		return BudgetForApplicants(deadlines[0].Within).In(c.Lang)
 	}
 
-	limits := mapSlice(deadlines, func(timer *procedure.Timer) string {
+	limits := MapSlice(deadlines, func(timer *procedure.Timer) string {
 		return i18n.T("%s: %s", timer.Title, BudgetForApplicants(timer.Within)).In(c.Lang)
 	})
 	return strings.Join(limits, ". ")

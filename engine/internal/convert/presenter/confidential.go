@@ -16,9 +16,9 @@ func (c *Case) AskWhomItConcerns(doc *view.Options, named []string) {
 	choice := func(officer string) view.Choice { return view.Choice{Value: officer, Title: c.Names.Label(officer)} }
 	named = slices.DeleteFunc(slices.Clone(named), c.File.IsExcluded)
 
-	doc.Concerned = &view.Concerned{Named: nonNil(mapSlice(named, choice))}
+	doc.Concerned = &view.Concerned{Named: NonNil(MapSlice(named, choice))}
 	if !c.File.Started() {
-		doc.Concerned.Officers = nonNil(mapSlice(c.Organisation().People(), choice))
+		doc.Concerned.Officers = NonNil(MapSlice(c.Organisation().People(), choice))
 		return
 	}
 	doc.Concerned.Officers = doc.Concerned.Named
@@ -50,7 +50,7 @@ func (c *Case) WithAccessNotice(notice *string, entry *journal.Entry) *string {
 	if blocked := c.Blocked(); blocked != nil {
 		sentences = append(sentences, blocked.Message)
 	}
-	return orNull(strings.TrimSuffix(strings.Join(sentences, " "), ".")) // a notice has no final full stop
+	return OrNull(strings.TrimSuffix(strings.Join(sentences, " "), ".")) // a notice has no final full stop
 }
 
 func (c *Case) accessChange(change *decider.AccessChange) *view.AccessChange {
@@ -64,11 +64,11 @@ func (c *Case) accessChange(change *decider.AccessChange) *view.AccessChange {
 			c.tr("These officers will be able to read this confidential case: %s.", c.labels(change.Readers)))
 	}
 	if len(change.Requests) > 0 {
-		offices := strings.Join(mapSlice(change.Requests, c.readerOfRequest), ", ")
+		offices := strings.Join(MapSlice(change.Requests, c.readerOfRequest), ", ")
 		sentences = append(sentences, c.tr("The officers of %s will be able to read what this step sends to them.", offices))
 	}
 	return &view.AccessChange{
-		Readers: nonNil(mapSlice(change.Readers, c.person)),
+		Readers: NonNil(MapSlice(change.Readers, c.person)),
 		Notice:  strings.Join(sentences, " "),
 		Blocked: c.blocked(change.Blockage),
 	}
@@ -91,13 +91,13 @@ func (c *Case) blocked(blockage *decider.Blockage) *view.Blocked {
 	}
 
 	var doc view.Blocked
-	doc.States = mapSlice(blockage.Steps, func(state *procedure.State) string { return state.Name })
-	steps := mapSlice(blockage.Steps, func(state *procedure.State) string { return "“" + state.Title.In(c.Lang) + "”" })
+	doc.States = MapSlice(blockage.Steps, func(state *procedure.State) string { return state.Name })
+	steps := MapSlice(blockage.Steps, func(state *procedure.State) string { return "“" + state.Title.In(c.Lang) + "”" })
 	sentences := []string{c.tr("With %s excluded, nobody can do these steps: %s.",
 		c.labels(blockage.Officers), strings.Join(slices.Compact(steps), ", "))}
 
 	if len(blockage.Closed) > 0 {
-		actions := mapSlice(blockage.Closed, func(t *procedure.Transition) string { return "“" + t.Title.In(c.Lang) + "”" })
+		actions := MapSlice(blockage.Closed, func(t *procedure.Transition) string { return "“" + t.Title.In(c.Lang) + "”" })
 		sentences = append(sentences, c.tr("These actions lead there, and are not possible: %s.", strings.Join(actions, ", ")))
 	}
 	if wayOut := blockage.WayOut; wayOut != nil {
@@ -116,5 +116,5 @@ func (c *Case) blocked(blockage *decider.Blockage) *view.Blocked {
 
 // labels returns the names of officers, separated by commas.
 func (c *Case) labels(officers []string) string {
-	return strings.Join(mapSlice(officers, c.Names.Label), ", ")
+	return strings.Join(MapSlice(officers, c.Names.Label), ", ")
 }

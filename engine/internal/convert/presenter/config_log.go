@@ -150,7 +150,7 @@ func (r *changeDescriber) officer(id string) string {
 func (d *District) newChangeDescriber(
 	changes []configlog.Change, procedures []*source.Summary, published, elsewhere map[string]string,
 ) (*changeDescriber, error) {
-	records := mapSlice(changes, func(change configlog.Change) configlog.Record { return change.Record })
+	records := MapSlice(changes, func(change configlog.Change) configlog.Record { return change.Record })
 	describer := &changeDescriber{
 		Printer:    i18n.Printer{Lang: d.Lang},
 		district:   d,
@@ -250,11 +250,11 @@ func (r *changeDescriber) describeFact(change *configlog.Change) (string, error)
 		return describeAs(change, r.unit)
 	case organisation.CodeFact:
 		return describeAs(change, func(_ string, old, now *string) string {
-			return r.nowAndBefore(r.Tr("office code"), deref(old), deref(now))
+			return r.nowAndBefore(r.Tr("office code"), Deref(old), Deref(now))
 		})
 	case organisation.ProvinceFact:
 		return describeAs(change, func(_ string, old, now *string) string {
-			return r.nowAndBefore(r.Tr("province within which desks receive cases for each other"), deref(old), deref(now))
+			return r.nowAndBefore(r.Tr("province within which desks receive cases for each other"), Deref(old), Deref(now))
 		})
 	case organisation.WardsFact:
 		return describeAs(change, r.wardsChange)
@@ -270,7 +270,7 @@ func (r *changeDescriber) describeFact(change *configlog.Change) (string, error)
 		return r.Tr("takes applications on the public pages"), nil
 	case organisation.ClassesFact:
 		return describeAs(change, func(_ string, old, now *[]string) string {
-			list := func(classes *[]string) string { return strings.Join(deref(classes), ", ") }
+			list := func(classes *[]string) string { return strings.Join(Deref(classes), ", ") }
 			return r.nowAndBefore(r.Tr("the district's classes (types of area)"), list(old), list(now))
 		})
 	case organisation.AnswersFact:
@@ -360,7 +360,7 @@ func (r *changeDescriber) lines(ch *configlog.Change, message string) (lines []s
 		return nil
 	case ch.Kind == configlog.NamesKind, ch.Kind == configlog.LoginsKind:
 		named := func(ids []string) []string { // add the id, because the name itself is what changed
-			return mapSlice(ids, func(id string) string {
+			return MapSlice(ids, func(id string) string {
 				name := strings.TrimSuffix(r.officer(id), " ("+id+")")
 				return name + textIf(name != id, " ("+id+")")
 			})

@@ -14,8 +14,8 @@ import (
 // to use a version from a given date. Only new and changed adoptions are described, as in "Building permit, version 2:
 // adopted". The key is the name of the procedure, and is not used for calendars.
 func (r *changeDescriber) adoptions(key string, old, now *[]configlog.Adoption) string {
-	changed := slices.DeleteFunc(deref(now), func(a configlog.Adoption) bool {
-		return slices.ContainsFunc(deref(old), func(before configlog.Adoption) bool {
+	changed := slices.DeleteFunc(Deref(now), func(a configlog.Adoption) bool {
+		return slices.ContainsFunc(Deref(old), func(before configlog.Adoption) bool {
 			return reflect.DeepEqual(a, before)
 		})
 	})
@@ -72,11 +72,11 @@ func (r *changeDescriber) wardsChange(_ string, old, now *organisation.Wards) st
 func (r *changeDescriber) wards(wards *organisation.Wards) []string {
 	var parts []string
 	titles := map[string]string{}
-	for _, unit := range deref(wards).Units {
+	for _, unit := range Deref(wards).Units {
 		titles[unit.ID] = unit.Title.In(r.Lang)
 		parts = append(parts, titles[unit.ID])
 	}
-	for _, binding := range deref(wards).Roles {
+	for _, binding := range Deref(wards).Roles {
 		parts = append(parts, r.role(binding.Role)+" ("+r.titleList(&binding.Units, titles)+")")
 	}
 	return parts

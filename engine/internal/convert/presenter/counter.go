@@ -71,6 +71,6 @@ func (c *Case) PreviewOpening(doc *view.Options, opening decider.Command, now ti
 		}
 	}
 
-	doc.ResultDue = timeOrNull(file.Due().Told)
+	doc.ResultDue = TimeOrNull(file.Due().Told)
 	doc.DueTitle = c.stageOf(file)
 }

@@ -175,14 +175,14 @@ func (d *District) Document(procedures []*source.Summary) view.District {
 		unit := view.Unit{
 			ID:       u.ID,
 			Title:    u.Title.In(d.Lang),
-			Parent:   orNull(u.Parent),
-			Level:    orNull(u.Level),
+			Parent:   OrNull(u.Parent),
+			Level:    OrNull(u.Level),
 			Division: u.Division,
-			Head:     orNull(u.Head),
+			Head:     OrNull(u.Head),
 			Officers: map[string][]string{},
 		}
 		for _, officer := range u.Officers {
-			unit.Officers[officer.ID] = nonNil(officer.Roles)
+			unit.Officers[officer.ID] = NonNil(officer.Roles)
 		}
 		doc.Units = append(doc.Units, unit)
 	}
@@ -216,7 +216,7 @@ func (d *District) addProcedures(doc *view.District, runs []*source.Summary) {
 		bindings := map[string][]string{}
 		var key strings.Builder
 		for _, role := range run.Roles {
-			bound := nonNil(org.BoundUnits(run.Name, role.Name))
+			bound := NonNil(org.BoundUnits(run.Name, role.Name))
 			bindings[role.Name] = bound
 			key.WriteString(role.Name + "=" + strings.Join(bound, ",") + " ")
 		}
@@ -235,7 +235,7 @@ func (d *District) addProcedures(doc *view.District, runs []*source.Summary) {
 			Sector:      run.Sector.In(d.Lang),
 			Title:       run.Title.In(d.Lang),
 			Roles:       shared[key.String()],
-			Unverified:  nonNil(run.Legal.Unverified),
+			Unverified:  NonNil(run.Legal.Unverified),
 			IsForPublic: run.IsReceivedAnywhere,
 			IsInternal:  run.IsInternal,
 		}
@@ -257,7 +257,7 @@ func markVacant(doc *view.District, role string, units []*organisation.Unit) {
 func (d *District) RoleTitles(runs []*source.Summary) map[string]string {
 	org := d.Organisation()
 	names := []string{organisation.ListReader, organisation.Auditor, organisation.Administrator}
-	for _, binding := range deref(org.Membership()).Roles {
+	for _, binding := range Deref(org.Membership()).Roles {
 		names = append(names, binding.Role)
 	}
 	for _, unit := range org.Units() {

@@ -54,12 +54,12 @@ func (c *Case) dueChange(e *journal.Entry, change *sla.Change, why string) view.
 		At:    e.At,
 		Kind:  change.Kind,
 		Why:   why,
-		From:  timeOrNull(change.OldDue),
-		To:    timeOrNull(change.Due),
+		From:  TimeOrNull(change.OldDue),
+		To:    TimeOrNull(change.Due),
 	}
 
 	if change.Kind == sla.Extend || change.Kind == sla.Follow {
-		doc.Added = orNull(change.Added.Text().In(c.Lang))
+		doc.Added = OrNull(change.Added.Text().In(c.Lang))
 	}
 	return doc
 }

@@ -56,7 +56,7 @@ func (c *Case) Findings(journalEntries []view.Entry) []view.Finding {
 		docs[i] = c.foundAt(found, i)
 		docs[i].IsAnswered = finding.IsAnswered(found, i, answers)
 		docs[i].IsAccepted = finding.IsAnswered(found, i, accepted)
-		docs[i].Answers = mapSlice(finding.AnswersTo(found, i, answers), inJournal)
+		docs[i].Answers = MapSlice(finding.AnswersTo(found, i, answers), inJournal)
 	}
 	return docs
 }
@@ -154,7 +154,7 @@ func (d *District) describeFinding(
 	namer := findingNamer{district: d, machine: m, history: h, passes: f.Passes, at: cmp.Or(f.Since, f.To)}
 	namer.isRoute = !f.NamesPasser()
 	doc := newFinding(f)
-	doc.Parties = nonNil(mapSlice(f.Parties, namer.withOffice))
+	doc.Parties = NonNil(MapSlice(f.Parties, namer.withOffice))
 	doc.Title = f.Title(ind).In(d.Lang)
 	doc.Severity = f.Severity(ind)
 	doc.Message = f.Explain(ind, namer, d.Lang)
@@ -168,8 +168,8 @@ func (d *District) describeFinding(
 
 	// Do not ask another office for an explanation, because it can neither see nor answer this district's findings.
 	answerable := slices.DeleteFunc(slices.Clone(f.Parties), isOtherOffice)
-	doc.Asked = nonNil(mapSlice(answerable, func(p finding.Party) string { return namer.Party(p).In(d.Lang) }))
-	doc.Respondents = mapSlice(answerable, namer.respondent)
+	doc.Asked = NonNil(MapSlice(answerable, func(p finding.Party) string { return namer.Party(p).In(d.Lang) }))
+	doc.Respondents = MapSlice(answerable, namer.respondent)
 	for _, party := range answerable {
 		if id := d.respondentID(party); id != "" { // nobody can respond for a unit that no longer exists or has no head
 			doc.RespondentIDs = append(doc.RespondentIDs, id)
@@ -209,8 +209,8 @@ func newFinding(f *finding.Finding) view.Finding {
 		To:             f.To,
 		WorkingSeconds: f.Lost.Seconds(),
 		Count:          f.Count,
-		Timer:          orNull(f.Timer),
-		Entries:        nonNil(f.Evidence),
+		Timer:          OrNull(f.Timer),
+		Entries:        NonNil(f.Evidence),
 		Parameters:     ParameterMap(f.Parameters),
 		Asked:          []string{},
 		Answers:        []view.Entry{},

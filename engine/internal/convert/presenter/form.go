@@ -22,7 +22,7 @@ import (
 // order of the fields. Fields that it does not list come last.
 func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 	position := func(field decider.Field) int {
-		return indexOrLen(needs, func(need procedure.Need) bool { return need.Name == field.Key() })
+		return IndexOrLen(needs, func(need procedure.Need) bool { return need.Name == field.Key() })
 	}
 	fields := slices.Clone(option.Fields)
 	slices.SortStableFunc(fields, func(a, b decider.Field) int { return cmp.Compare(position(a), position(b)) })
@@ -352,7 +352,7 @@ func (c *Case) describeDocument(field *view.FormField, hasFileLimits bool) {
 
 	field.Type = view.TypeArray
 	field.MaxItems = record.MaxFiles
-	field.Accept = mapSlice(declared.FileTypes(), procedure.FileType.MediaType)
+	field.Accept = MapSlice(declared.FileTypes(), procedure.FileType.MediaType)
 	field.MaxBytes = int64(declared.MaxFileSize())
 	field.IsAwaited = slices.Contains(c.File.Lacks, field.Name)
 	if hasFileLimits { // the limits apply only to applicants
@@ -363,7 +363,7 @@ func (c *Case) describeDocument(field *view.FormField, hasFileLimits bool) {
 // FileTypeNames lists the file types that a document accepts, as in "PDF, JPEG or PNG". Pass nil for a document that
 // the procedure does not declare, to get the default types.
 func FileTypeNames(document *procedure.Document) i18n.Text {
-	names := mapSlice(document.FileTypes(), func(t procedure.FileType) string { return strings.ToUpper(string(t)) })
+	names := MapSlice(document.FileTypes(), func(t procedure.FileType) string { return strings.ToUpper(string(t)) })
 	last := len(names) - 1
 	if last == 0 {
 		return i18n.Verbatim(names[0])

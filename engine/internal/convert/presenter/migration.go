@@ -54,7 +54,7 @@ func (c *Case) AddMigration(
 	}
 
 	if row.Migrated {
-		row.DueAfter = timeOrNull(casefile.StatusOf(to, result.After).Due)
+		row.DueAfter = TimeOrNull(casefile.StatusOf(to, result.After).Due)
 		row.Dues = c.movedDues(result.Entry)
 		c.countMigrated(doc, result.Entry)
 		c.adviseOnFee(doc, newFee)
@@ -133,7 +133,7 @@ func (c *Case) countNotMigrated(doc *view.Migration, code, reason string) {
 	doc.Stayed++
 	addAdvice(doc, c.tr("A case that does not migrate continues under the old version, even if that version is withdrawn; tell its assignee now."))
 
-	i := indexOrLen(doc.Reasons, func(r view.MigrationReason) bool { return r.Reason == reason })
+	i := IndexOrLen(doc.Reasons, func(r view.MigrationReason) bool { return r.Reason == reason })
 	if i == len(doc.Reasons) {
 		doc.Reasons = append(doc.Reasons, view.MigrationReason{Code: code, Reason: reason})
 	}

@@ -78,7 +78,7 @@ func (c *Case) openingNotice() *string {
 		return new(c.tr("This case replaces a voided one, so its time limits count from %s", from))
 	}
 
-	notice := orNull(procedure.ExpiryWarning(c.Machine, c.File.Opened, zone).In(c.Lang))
+	notice := OrNull(procedure.ExpiryWarning(c.Machine, c.File.Opened, zone).In(c.Lang))
 	adoptedAtReceipt := c.ConfigLog.Organisation().VersionsBefore(c.File.Procedure, c.File.Arrived)
 	precedesAdoption := c.File.Arrived.Before(c.File.Opened) && len(adoptedAtReceipt) == 0
 	if precedesAdoption {

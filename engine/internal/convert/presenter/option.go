@@ -24,12 +24,12 @@ func (c *Case) Options(options []decider.Option) []view.Option {
 		transitions = slices.Concat(states[i].Transitions, transitions)
 	}
 	transitionIndex := func(event string) int { // returns len(transitions) if event is not among them
-		return indexOrLen(transitions, func(transition procedure.TransitionDef) bool {
+		return IndexOrLen(transitions, func(transition procedure.TransitionDef) bool {
 			return transition.Event == event
 		})
 	}
 
-	docs := mapSlice(options, func(option decider.Option) view.Option {
+	docs := MapSlice(options, func(option decider.Option) view.Option {
 		i := transitionIndex(option.Event)
 		var needs []procedure.Need // used only to order the form's fields
 		switch {
@@ -88,9 +88,9 @@ func (c *Case) option(o *decider.Option, needs []procedure.Need) view.Option {
 		Event:    o.Event,
 		Title:    o.Title.In(c.Lang),
 		Builtin:  o.IsBuiltin(),
-		By:       nonNil(o.By),
-		For:      orNull(o.For),
-		ByTitles: mapSlice(o.By, func(by string) string { return c.actorTitle(o, by) }),
+		By:       NonNil(o.By),
+		For:      OrNull(o.For),
+		ByTitles: MapSlice(o.By, func(by string) string { return c.actorTitle(o, by) }),
 		Form:     c.form(o, needs),
 		Possible: o.Refusal == nil,
 		IsSpent:  o.IsSpent,

@@ -78,7 +78,7 @@ func (d *District) assigneeAt(h journal.Assignee, at time.Time) view.Assignee {
 		Unit:         h.Unit,
 		UnitTitle:    d.UnitTitleAt(h.Unit, at),
 		Role:         h.Role,
-		Officer:      orNull(h.Officer),
+		Officer:      OrNull(h.Officer),
 		OfficerName:  d.NameAt(h.Officer, at),
 		Returned:     h.Returned,
 		AutoAssigned: h.AutoAssigned,

@@ -17,8 +17,8 @@ import (
 	"time"
 )
 
-// orNull returns a pointer to v, or nil if v is the zero value.
-func orNull[T comparable](v T) *T {
+// OrNull returns a pointer to v, or nil if v is the zero value.
+func OrNull[T comparable](v T) *T {
 	var zero T
 	if v == zero {
 		return nil
@@ -26,27 +26,27 @@ func orNull[T comparable](v T) *T {
 	return &v
 }
 
-// timeOrNull returns a pointer to t, or nil if t is zero.
-func timeOrNull(t time.Time) *time.Time {
+// TimeOrNull returns a pointer to t, or nil if t is zero.
+func TimeOrNull(t time.Time) *time.Time {
 	if t.IsZero() {
 		return nil
 	}
 	return &t
 }
 
-// deref returns *p, or the zero value if p is nil.
-func deref[T any](p *T) (v T) {
+// Deref returns *p, or the zero value if p is nil.
+func Deref[T any](p *T) (v T) {
 	if p != nil {
 		v = *p
 	}
 	return v
 }
 
-// nonNil returns a copy of s that is never nil, so that it encodes as a JSON array.
-func nonNil[T any](s []T) []T { return append([]T{}, s...) }
+// NonNil returns a copy of s that is never nil, so that it encodes as a JSON array.
+func NonNil[T any](s []T) []T { return append([]T{}, s...) }
 
-// mapSlice returns the results of applying f to each element of s. The result is never nil.
-func mapSlice[T, U any](s []T, f func(T) U) []U {
+// MapSlice returns the results of applying f to each element of s. The result is never nil.
+func MapSlice[T, U any](s []T, f func(T) U) []U {
 	out := make([]U, len(s))
 	for i, v := range s {
 		out[i] = f(v)
@@ -56,11 +56,11 @@ func mapSlice[T, U any](s []T, f func(T) U) []U {
 
 // joinMapped applies f to each element and joins the results with sep.
 func joinMapped[T any](s []T, sep string, f func(T) string) string {
-	return strings.Join(mapSlice(s, f), sep)
+	return strings.Join(MapSlice(s, f), sep)
 }
 
-// indexOrLen is like [slices.IndexFunc], but returns len(s) if nothing matches.
-func indexOrLen[T any](s []T, match func(T) bool) int {
+// IndexOrLen is like [slices.IndexFunc], but returns len(s) if nothing matches.
+func IndexOrLen[T any](s []T, match func(T) bool) int {
 	if i := slices.IndexFunc(s, match); i >= 0 {
 		return i
 	}

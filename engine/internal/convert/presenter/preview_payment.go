@@ -68,7 +68,7 @@ func (c *Case) paymentMoves(correction *journal.Correction) string {
 // paymentDetail returns what the history's line for entry, a correction, says about the case's payments, or "".
 func (c *Case) paymentDetail(entry *journal.Entry) string {
 	correction := entry.Correction
-	isPending := deref(c.File.Pending).Request == entry.Seq
+	isPending := Deref(c.File.Pending).Request == entry.Seq
 	if c.History == nil || (!isPending && !correction.NotPaid && !entry.HasEffect(journal.CancelsCase)) {
 		return ""
 	}

@@ -46,7 +46,7 @@ func (c *Case) rulingsOfVoidedCase() []string {
 		}
 	}
 
-	return mapSlice(inherited, func(entry *journal.Entry) string {
+	return MapSlice(inherited, func(entry *journal.Entry) string {
 		author := c.OfficerAt(entry.Actor, entry.At)
 		made := view.FormatTime(entry.At, c.Calendar().Zone())
 		return c.tr("%s. %s recorded this on %s, in the history of the voided case.", c.rulingAction(entry), author, made)

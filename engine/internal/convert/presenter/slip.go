@@ -50,11 +50,11 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 			next := c.stageAfter(after.LastResultTimer().Name)
 			slip.Limit = c.tr("%s. This limit and the date below are only the “%s”; the “%s” starts afterwards", slip.Limit, slip.DueTitle, next.Title)
 		}
-		slip.Documents = mapSlice(receipt.Documents, c.DocumentTitle)
+		slip.Documents = MapSlice(receipt.Documents, c.DocumentTitle)
 		slip.Fee = cmp.Or(c.Root, c).Fee()
 	case view.SlipSupplement:
 		due.Told = after.StepTimer.Due // the applicant's deadline, instead of the result's due date
-		slip.Documents = mapSlice(entry.Lacks, c.DocumentTitle)
+		slip.Documents = MapSlice(entry.Lacks, c.DocumentTitle)
 	case view.SlipRefusal:
 		// A refusal that was signed before it was issued is a decision on the case, so it shows the signer's name.
 		if signature := hist.SignatureOf(entry); signature != nil {

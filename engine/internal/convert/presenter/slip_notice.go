@@ -17,7 +17,7 @@ import (
 func (c *Case) noticePaper(slip history.Paper) Paper {
 	e := slip.Entry
 	// Put the dates in the title, so that an applicant who does not open the notice still learns when to come.
-	dates := mapSlice(c.fields(c.enteredDates(e)), func(date view.Value) string { return date.Title + ": " + date.Value })
+	dates := MapSlice(c.fields(c.enteredDates(e)), func(date view.Value) string { return date.Title + ": " + date.Value })
 	return Paper{
 		Paper:      slip,
 		Title:      c.noticeTitle(e) + inParentheses(dates, "; "),

@@ -75,7 +75,7 @@ func (c *Case) earlierFilesHelp(option *decider.Option, field *view.FormField) s
 func (c *Case) stillAttached(document *journal.Document) string {
 	// Ignore the error, because a list that was erased or is not loaded simply has no names.
 	files, _, _ := record.DecodeFiles(record.Find(c.Private, document.Commitment))
-	names := mapSlice(files, func(file record.File) string { return file.Name })
+	names := MapSlice(files, func(file record.File) string { return file.Name })
 	if len(names) == 0 || slices.Contains(names, "") {
 		return c.tr("The earlier version is still attached.")
 	}

@@ -111,7 +111,7 @@ func (c *Case) fields(values map[string]string) []view.Value {
 
 	needs := c.openingNeeds()
 	position := func(v view.Value) int {
-		return indexOrLen(needs, func(n procedure.Need) bool { return n.Name == v.Name })
+		return IndexOrLen(needs, func(n procedure.Need) bool { return n.Name == v.Name })
 	}
 	slices.SortStableFunc(list, func(a, b view.Value) int { return cmp.Compare(position(a), position(b)) })
 	return list
@@ -144,14 +144,14 @@ func (c *Case) ListedValues() []view.ListedValue {
 }
 
 // typeOfValue returns the type of the named value, or "" if the case's procedure does not declare it.
-func (c *Case) typeOfValue(name string) procedure.Type { return deref(c.Machine.Field(name)).Type }
+func (c *Case) typeOfValue(name string) procedure.Type { return Deref(c.Machine.Field(name)).Type }
 
 // ApplicantField returns the name of the field that holds the applicant's name, or "" if there is no such field. By
 // convention, this is the first personal text field on the procedure's application form, unless that is a long
 // text, such as a question to another unit.
 func (c *Case) ApplicantField() string {
 	name := record.FirstPersonal(c.Definition, c.Machine, procedure.String)
-	maxLength, _ := strconv.Atoi(deref(c.Machine.Field(name)).Max) // 0 if there is no bound
+	maxLength, _ := strconv.Atoi(Deref(c.Machine.Field(name)).Max) // 0 if there is no bound
 	return textIf(maxLength < longText, name)
 }
 

@@ -201,7 +201,7 @@ func (n *WorkNotification) writeItem(p *i18n.Printer, item WorkItem) {
 // has to be done, and by when. The result may contain empty strings, which the caller skips.
 func (n *WorkNotification) sentencesAbout(p *i18n.Printer, item WorkItem) []string {
 	c := item.Case
-	sentences := []string{item.Remark, deref(item.Finding).Message}
+	sentences := []string{item.Remark, Deref(item.Finding).Message}
 	isAboutLoop := slices.ContainsFunc(c.Prompts, func(prompt view.Prompt) bool { return len(prompt.Heads) > 0 })
 	isForHead := item.Topic == view.TopicLate || (item.Topic == view.TopicReminder && isAboutLoop)
 	switch {
@@ -209,7 +209,7 @@ func (n *WorkNotification) sentencesAbout(p *i18n.Printer, item WorkItem) []stri
 	case isForHead && c.Assignee != nil: // a head needs the assignee, not the task
 		sentences = append(sentences, p.Tr("now with ")+c.Assignee.Label())
 	default:
-		sentences = append(sentences, p.Tr("to do: ")+i18n.Uncapitalise(cmp.Or(deref(c.Duty), c.StateTitle)))
+		sentences = append(sentences, p.Tr("to do: ")+i18n.Uncapitalise(cmp.Or(Deref(c.Duty), c.StateTitle)))
 	}
 
 	sentences = append(sentences, n.dueSentences(p, c)...)

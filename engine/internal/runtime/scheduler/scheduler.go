@@ -29,11 +29,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/internal/lib/concurrent"
-	"github.com/motcua/motcua/engine/internal/runtime/catalogue"
-	"github.com/motcua/motcua/engine/internal/runtime/clock"
-	"github.com/motcua/motcua/engine/internal/runtime/directory"
-	"github.com/motcua/motcua/engine/internal/runtime/epoch"
-	"github.com/motcua/motcua/engine/internal/runtime/health"
 	"github.com/motcua/motcua/engine/internal/runtime/subscription"
 	"github.com/motcua/motcua/engine/internal/runtime/summary"
 	"github.com/motcua/motcua/engine/internal/runtime/txn"
@@ -46,24 +41,8 @@ const maxParallelCases = 256
 
 // Config holds the dependencies and settings of a [Scheduler].
 type Config struct {
-	// Store holds the cases, and the leases and cursors of districts.
-	Store store.Store
-	// Machines supplies the published procedures, for choosing the version of a child case.
-	Machines *catalogue.Machines
-	// Directory lists the districts, and tracks which of them are unreachable.
-	Directory *directory.Directory
-	// Districts reads where each district's logs end, and stores the cached summary of its configuration.
-	Districts *directory.Districts
-	// ConfigLogs supplies the organisation and calendar of each district.
-	ConfigLogs *directory.ConfigLogs
-	// Health is told about each pass of the scheduler's loop, and about work that fails or falls behind.
-	Health *health.Monitor
-	// Clock supplies the time against which timers are checked.
-	Clock *clock.Clock
-	// Epochs detects that the database has been rolled back, as by a restore, so that the loop can restart.
-	Epochs *epoch.Tracker
-	// Cases reads cases, and makes every change to them.
-	Cases *txn.Cases
+	// The scheduler works with the same components as the dispatcher that it runs.
+	subscription.Config
 	// Summaries builds the summaries that the scheduler stores.
 	Summaries *summary.Summariser
 	// Subscriptions delivers journal entries to subscribers. The scheduler runs it, and tells it about new entries.
@@ -75,8 +54,6 @@ type Config struct {
 	InstantDelivery bool
 	// LeasePeriod is how long a district's lease lasts.
 	LeasePeriod time.Duration
-	// Wakeup, when raised, makes the loop look for work without waiting for the next poll.
-	Wakeup concurrent.Signal
 }
 
 // Scheduler does the background work of one engine instance, such as firing timers and delivering messages between

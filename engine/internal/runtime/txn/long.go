@@ -82,22 +82,21 @@ func (s *longJournals) loadKept(ctx context.Context, keys []store.Key, all []sto
 
 	rows, err := readByDistrict(ctx, s.Store, keptKeys, s.Store.Rows)
 	if err != nil {
-		return ignoreDamage(err)
+		return IgnoreDamage(err)
 	}
 	for i := range rows {
 		records, err := s.extend(ctx, journals[i], &rows[i])
 		if err != nil {
-			return ignoreDamage(err)
+			return IgnoreDamage(err)
 		}
 		all[places[i]] = store.Loaded{Row: rows[i], Journal: records}
 	}
 	return nil
 }
 
-// ignoreDamage returns nil if err is store.ErrCorrupt, and err otherwise. Corruption can be ignored while cached
-// journals are being updated, because the cases are then read again without the cache. That second read shows which
-// case is corrupt.
-func ignoreDamage(err error) error {
+// IgnoreDamage returns nil if err is store.ErrCorrupt, and err otherwise. It lets a backup continue past a damaged case.
+// An update of cached journals can ignore damage too, because the cases are then read again without the cache.
+func IgnoreDamage(err error) error {
 	if errors.Is(err, store.ErrCorrupt) {
 		return nil
 	}

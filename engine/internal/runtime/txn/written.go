@@ -34,7 +34,7 @@ func (cs *Cases) LoadWritten(ctx context.Context, keys []store.Key) ([]store.Loa
 
 	// If a row is damaged, there are no rows, and the full read shows which case has the damage.
 	rows, err := cs.Rows(ctx, cachedKeys)
-	if ignoreDamage(err) != nil {
+	if IgnoreDamage(err) != nil {
 		return nil, err
 	}
 	all := make([]store.Loaded, len(keys))

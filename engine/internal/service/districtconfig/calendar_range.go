@@ -52,7 +52,7 @@ func (svc *Service) HasCases(ctx context.Context, district *configlog.State) (bo
 		}
 		for _, meta := range all {
 			if meta.StandardOwner() == district.District {
-				logs = appendNew(logs, meta.District)
+				logs = AppendNew(logs, meta.District)
 			}
 		}
 	}

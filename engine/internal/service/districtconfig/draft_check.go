@@ -92,7 +92,7 @@ type Problem struct {
 func (c *DraftCheck) Run(ctx context.Context, svc *Service, now time.Time) (err error) {
 	c.service = svc
 	c.Districts = append([]*configlog.State{c.After}, c.Members...)
-	c.instants = appendNew(c.After.StartsAndEnds(now), now)
+	c.instants = AppendNew(c.After.StartsAndEnds(now), now)
 	if wards := c.After.Timeline.Latest().Wards(); wards != nil {
 		c.ward, err = Imagine(wards.File())
 		if err != nil {
@@ -215,7 +215,7 @@ func (c *DraftCheck) addArrivals(ctx context.Context, name string) error {
 		}
 		for _, at := range c.instants {
 			if version, isChanged := c.versionAfter(district, name, at); isChanged && version != 0 {
-				binders[version] = appendNew(binders[version], binder)
+				binders[version] = AppendNew(binders[version], binder)
 			}
 		}
 	}
@@ -323,7 +323,7 @@ func (c *DraftCheck) checkChildren(ctx context.Context, parent catalogue.Publish
 				running, isParentChanged := c.versionAfter(district, parent.Name, at)
 				number, isChildChanged := c.versionAfter(district, name, at)
 				if running == parent.Version && (isParentChanged || isChildChanged) {
-					children = appendNew(children, catalogue.Version{Name: name, Number: number})
+					children = AppendNew(children, catalogue.Version{Name: name, Number: number})
 				}
 			}
 		}
@@ -364,15 +364,15 @@ func localChildren(org *organisation.View, parent *procedure.Machine) (names []s
 				continue
 			}
 			if child.At == "" || slices.ContainsFunc(org.BoundUnits(parent.Name, child.At), isLocal) {
-				names = appendNew(names, child.Procedure)
+				names = AppendNew(names, child.Procedure)
 			}
 		}
 	}
 	return names
 }
 
-// appendNew appends value to list, unless list already contains it.
-func appendNew[T comparable](list []T, value T) []T {
+// AppendNew appends value to list, unless list already contains it.
+func AppendNew[T comparable](list []T, value T) []T {
 	if slices.Contains(list, value) {
 		return list
 	}

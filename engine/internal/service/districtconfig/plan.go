@@ -182,7 +182,7 @@ func (p *Plan) ChangedProcedures() (names []string) {
 			return other.Name == listed.Name && (keepsVersion || other.Version == listed.Version)
 		}
 		if !slices.ContainsFunc(before, matches) || !slices.ContainsFunc(after, matches) {
-			names = appendNew(names, listed.Name)
+			names = AppendNew(names, listed.Name)
 		}
 	}
 	return names

@@ -220,7 +220,7 @@ func (svc *Service) recordingDistricts(ctx context.Context, plan *Plan, holder *
 			return nil, err
 		}
 		if state.Position > 0 { // a record would create a district that does not exist
-			districts = appendNew(districts, former)
+			districts = AppendNew(districts, former)
 		}
 	}
 	return districts, nil

@@ -241,7 +241,7 @@ func (c *copier) eraseFiles(ctx context.Context, erased *erasure) error {
 	}
 	// A file is removed only if no other case uses it. If a damaged case makes that impossible to tell, keep the files.
 	// A backup that is made after the repair removes them.
-	return ignoreDamage(c.live.Cases.RemoveAttachments(ctx, c.options.Attachments, erased.key, &erased.entry))
+	return txn.IgnoreDamage(c.live.Cases.RemoveAttachments(ctx, c.options.Attachments, erased.key, &erased.entry))
 }
 
 // finishFiles copies the files that are still unlisted, makes all files durable, and reports the bad files in c.result.

@@ -71,15 +71,6 @@ func (c *copier) damagedCases() (damaged []store.Key) {
 	return damaged
 }
 
-// ignoreDamage returns nil if err is [store.ErrCorrupt], and otherwise returns err. It lets a backup or restore
-// continue past a damaged case.
-func ignoreDamage(err error) error {
-	if errors.Is(err, store.ErrCorrupt) {
-		return nil
-	}
-	return err
-}
-
 // soundEntry decodes a stored journal entry, or returns nil if the entry is damaged. An entry with the wrong hash or
 // sequence number counts as damaged even if it can be decoded. Acting on a wrong time or a false erasure in such an
 // entry could harm other cases.

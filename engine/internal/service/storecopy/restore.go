@@ -393,7 +393,7 @@ func (c *copier) copyMissingAttachments(ctx context.Context) error {
 		if entry.Kind != journal.Erased {
 			return nil
 		}
-		return ignoreDamage(c.to.Cases.ReleaseAttachments(ctx, c.options.Attachments, key, entry))
+		return txn.IgnoreDamage(c.to.Cases.ReleaseAttachments(ctx, c.options.Attachments, key, entry))
 	}
 	for _, district := range districts {
 		failure = errors.Join(failure, eachEntry(ctx, c.to.Store, district.Name, district.Log, removeIfErased))
@@ -419,7 +419,7 @@ func (c *copier) restoredAttachments(
 				for _, file := range erased {
 					kept[file] = nil
 				}
-				return ignoreDamage(err)
+				return txn.IgnoreDamage(err)
 			}
 
 			// Skip files that were submitted after the end of the backup, which cannot supply them. Also skip files

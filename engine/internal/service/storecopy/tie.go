@@ -168,7 +168,7 @@ func (t *ties) addUndeliveredAnswers(ctx context.Context, n *node.Node, district
 		}
 		ended, err := n.Cases.ReadCase(ctx, key)
 		if err != nil {
-			return ignoreDamage(err)
+			return txn.IgnoreDamage(err)
 		}
 
 		receiver := ended.Case.TransferredTo.District
@@ -214,7 +214,7 @@ func (t *ties) addOrphans(ctx context.Context, n *node.Node, district string) er
 		if _, _, isChild := row.Number.Parent(); !isChild {
 			continue
 		}
-		if err := t.addIfOrphan(ctx, n, record.KeyOf(&row)); ignoreDamage(err) != nil {
+		if err := t.addIfOrphan(ctx, n, record.KeyOf(&row)); txn.IgnoreDamage(err) != nil {
 			return err
 		}
 	}
@@ -267,7 +267,7 @@ func (t *ties) addUnarrivedTransfers(ctx context.Context, n *node.Node, district
 		if row.Outcome != string(procedure.Transferred) {
 			continue
 		}
-		if err := t.addIfUnarrived(ctx, n, record.KeyOf(&row)); ignoreDamage(err) != nil {
+		if err := t.addIfUnarrived(ctx, n, record.KeyOf(&row)); txn.IgnoreDamage(err) != nil {
 			return err
 		}
 	}
