@@ -192,15 +192,16 @@ func parseMonthDay(s string) (MonthDay, bool) {
 
 func monthDay(m time.Month, d int) MonthDay { return MonthDay(int(m)*100 + d) }
 
-func (s Season) contains(md MonthDay) bool {
-	switch {
-	case s == Season{}:
+func (s Season) contains(date Date) bool {
+	if s == (Season{}) {
 		return true
-	case s.From <= s.To:
-		return s.From <= md && md <= s.To
-	default: // the season spans the new year
+	}
+	_, month, day := date.Civil()
+	md := monthDay(month, day)
+	if s.From > s.To { // the season spans the new year
 		return md >= s.From || md <= s.To
 	}
+	return s.From <= md && md <= s.To
 }
 
 // String formats the season like "04-16..10-15", or returns "" for the whole year.

@@ -73,9 +73,8 @@ func (c *Calendar) buildIndex() error {
 // the season, and weekday selects the day of the week. The two are separate because a Saturday that is worked in
 // exchange for a Monday has Monday's hours.
 func hoursOn(list []Sessions, date Date, weekday time.Weekday) []Session {
-	_, m, day := date.Civil()
 	for _, s := range list {
-		if s.Days.Has(weekday) && s.Season.contains(monthDay(m, day)) {
+		if s.Days.Has(weekday) && s.Season.contains(date) {
 			return s.Hours
 		}
 	}
