@@ -28,12 +28,7 @@ type compilationKey struct {
 // compilation is the result of compiling one file, with the other files on which the result depends.
 type compilation struct {
 	result  Published
-	related []relatedFile
-}
-
-type relatedFile struct {
-	procedure string
-	file      *source.Parsed // nil if the procedure was not found
+	related map[string]*source.Parsed // by procedure; nil for one that was not found
 }
 
 // ReadHeading is like [source.ReadHeading], but reuses recent results.
@@ -63,16 +58,17 @@ func compileFile(file source.File, lookup source.Lookup, parse func([]byte) *sou
 		}
 		return parse(text)
 	}
-	hasChanged := func(r relatedFile) bool { return find(r.procedure) != r.file }
 
 	key := compilationKey{parse(file.Text), file.Name}
 	c, ok := compilations.Get(key)
-	if !ok || slices.ContainsFunc(c.related, hasChanged) {
-		c = compilation{}
+	for name, related := range c.related {
+		ok = ok && find(name) == related
+	}
+	if !ok {
+		c = compilation{related: map[string]*source.Parsed{}}
 		machine, def, diags := key.file.Compile(file.Name, func(name string) *source.Parsed {
-			found := find(name)
-			c.related = append(c.related, relatedFile{name, found})
-			return found
+			c.related[name] = find(name)
+			return c.related[name]
 		})
 		c.result = Published{Machine: machine, Definition: def, Warnings: diags}
 		compilations.Put(key, c, len(file.Text))

@@ -26,7 +26,7 @@ states:
     opens:
       advice: {procedure: advice}
     transitions:
-      settle: {title: Settle, when: "children.advice.state == 'given'", to: done}
+      settle: {title: Settle, after: all children, when: "children.advice.state == 'given'", to: done}
       refuse: {title: Refuse, to: refused}
   done: {title: Done, outcome: done}
   refused: {title: Refused, outcome: refused}
