@@ -51,7 +51,7 @@ type worker struct {
 	slots    chan struct{} // one place for each handler that may run at once
 	backlog  backlog
 	wakeup   concurrent.Signal // raised when the backlog has grown
-	running  sync.Map          // the store.Key of each case that is being leased or run
+	running  concurrent.Map    // the store.Key of each case that is being leased or run
 	failures health.FailureLog
 }
 
@@ -68,6 +68,7 @@ func (q *Queue) Work(ctx context.Context, name string, limit int, handle Handler
 	}
 	q.workers[name] = &worker{
 		name: name, handle: handle, slots: make(chan struct{}, limit), wakeup: concurrent.NewSignal(),
+		running: new(sync.Map),
 	}
 	q.wakeup.Raise()
 	return nil
