@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/source"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
@@ -242,7 +243,7 @@ func TestOverviewIsTheSameFromTheCacheFromTheJournalsAndInHindsight(t *testing.T
 		{Findings: true, Period: "2026-W10"},
 		{Findings: true, Period: "2026-W11", Rows: true},
 	}
-	for seed := range uint64(2) {
+	for seed := range testenv.Choose[uint64](1, 2) {
 		c := overviewCity(t)
 		random := rand.New(rand.NewPCG(seed, 1))
 		watcher := AnotherNode(t, c.Store, nil).InDistrict("ward")

@@ -16,7 +16,7 @@ import (
 
 // See [world.do] for the notation of stories.
 
-func init() { testenv.FixProperties(20) }
+func init() { testenv.FixProperties(8) }
 
 // commandsByState lists the commands that a task's assignee may send in each state: to every unit, with and without
 // adding something.

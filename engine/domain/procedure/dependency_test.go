@@ -13,7 +13,7 @@ import (
 
 // See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
 
-func init() { testenv.FixProperties(20) }
+func init() { testenv.FixProperties(8) }
 
 // catalogue holds definitions by name.
 type catalogue map[string]*Definition

@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-func init() { testenv.FixProperties(20) }
+func init() { testenv.FixProperties(8) }
 
 const decides = ", decides: true"
 

@@ -419,10 +419,14 @@ func TestEachAttackIsDetectedByAuditWhileSameActionDoneHonestlyPasses(t *testing
 	}
 }
 
-// The test above plays only a sample, because writing audit copies is slow. This one plays every attack without them.
+// The test above plays only a sample, because writing audit copies is slow. This one plays every attack without them,
+// or a third in the standard run.
 func TestAuditOfTheDatabaseItselfDetectsEveryAttack(t *testing.T) {
 	db, scratch := newSQLite(t), newSQLite(t)
-	for _, attack := range slices.Concat(attacks, frauds) {
+	for i, attack := range slices.Concat(attacks, frauds) {
+		if !testenv.Full() && i%3 != 0 {
+			continue
+		}
 		t.Run(attack.name, func(t *testing.T) {
 			s := &scene{ward: newWard(t, db.open(t)), db: db, scratch: scratch, skipsCopies: true}
 			db.empty(t)

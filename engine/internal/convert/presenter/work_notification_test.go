@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
 )
 
 var topics = []view.Topic{view.TopicReminder, view.TopicDue}
@@ -41,7 +42,11 @@ func TestOverdueCaseIsNotListedAsDueSoonWhenItsStepIsNearlyDue(t *testing.T) {
 	now := time.Date(2026, time.March, 4, 9, 0, 0, 0, time.UTC)
 	c := &view.Case{ID: "1", Number: "ward-260302-0001"}
 	c.Result.Overdue = true
-	n := presenter.WorkNotification{Now: now, Items: []presenter.WorkItem{{Topic: view.TopicDue, Case: c, WarnsOf: now.Add(time.Hour)}}}
+	cal, err := procedures.Calendar("weekdays")
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := presenter.WorkNotification{Now: now, Calendar: cal, Items: []presenter.WorkItem{{Topic: view.TopicDue, Case: c, WarnsOf: now.Add(time.Hour)}}}
 	if text := n.Compose("en", topics).Text; !strings.Contains(text, "Late or due soon:") {
 		t.Errorf("the text is:\n%s", text)
 	}
