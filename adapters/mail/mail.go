@@ -23,6 +23,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+	"unicode/utf8"
 
 	"github.com/wneessen/go-mail"
 	"github.com/wneessen/go-mail/smtp"
@@ -158,9 +159,9 @@ func (s *Sender) domain() string { return s.from.Address[strings.LastIndex(s.fro
 // SendNotification makes one attempt to send a notification by e-mail. Every attempt for the same notification uses the
 // same Message-ID. The type of the error tells the engine whether to retry:
 //
-//   - *errs.RejectedError: the recipient's address is invalid, or the server has permanently refused this message.
+//   - *errs.RejectedError: the recipient's address is invalid, or their mailbox refuses this message for good.
 //   - *errs.UnreachableError: the server cannot be used at present, for any message.
-//   - Any other error: the server has refused only this message, and may accept it later.
+//   - Any other error: the server has refused this message, but may accept it later.
 //
 // To protect personal data, errors omit the recipient's address, and quote only the status codes from the server's
 // reply to a message.
@@ -171,7 +172,8 @@ func (s *Sender) SendNotification(ctx context.Context, notification outbound.Not
 	}
 
 	to := message.GetTo()[0].Address
-	err = s.transaction(ctx, func(conn *smtp.Client) error { return transmit(conn, to, message) })
+	send := func(conn *smtp.Client) error { return transmit(conn, to, message) }
+	err = s.transaction(ctx, []string{to, notification.ReplyTo}, send)
 	if err == nil {
 		s.lastAccepted.Store(to)
 		return nil
@@ -184,8 +186,8 @@ func (s *Sender) SendNotification(ctx context.Context, notification outbound.Not
 }
 
 // transaction connects to the server, logs in and names the sender. It then returns the result of send, and closes the
-// connection. Cancelling ctx interrupts it at any point.
-func (s *Sender) transaction(ctx context.Context, send func(*smtp.Client) error) error {
+// connection. Cancelling ctx interrupts it at any point. addresses lists the other addresses that send will use.
+func (s *Sender) transaction(ctx context.Context, addresses []string, send func(*smtp.Client) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
@@ -210,8 +212,12 @@ func (s *Sender) transaction(ctx context.Context, send func(*smtp.Client) error)
 		_ = conn.Quit()
 	}()
 
+	// Only addresses can need SMTPUTF8, because all other headers are encoded. A relay would bounce a message that asks
+	// for it needlessly, if the next server lacks it (RFC 6531, section 3.4).
+	all := s.from.Address + strings.Join(addresses, "")
+	conn.SkipSMTPUTF8(utf8.RuneCountInString(all) == len(all))
 	if err := conn.Mail(path(s.from.Address)); err != nil {
-		return asRefusal(stepSender, err, "")
+		return asRefusal(stepSender, err)
 	}
 	return send(conn)
 }
@@ -219,11 +225,11 @@ func (s *Sender) transaction(ctx context.Context, send func(*smtp.Client) error)
 // transmit sends message to the address to, in a transaction that has named its sender.
 func transmit(conn *smtp.Client, to string, message *mail.Msg) error {
 	if err := conn.Rcpt(path(to)); err != nil {
-		return asRefusal(stepRecipient, err, to)
+		return asRefusal(stepRecipient, err)
 	}
 	text, err := conn.Data()
 	if err != nil {
-		return asRefusal(stepData, err, to)
+		return asRefusal(stepData, err)
 	}
 	if _, err := message.WriteTo(text); err != nil {
 		return err
@@ -232,7 +238,7 @@ func transmit(conn *smtp.Client, to string, message *mail.Msg) error {
 	if err := conn.UpdateDeadline(finalReplyTimeout); err != nil {
 		return err
 	}
-	return asRefusal(stepEnd, text.Close(), to)
+	return asRefusal(stepEnd, text.Close())
 }
 
 // acceptsOthers reports whether the server, which has given reply to the recipient refused, would accept mail for
@@ -247,7 +253,7 @@ func (s *Sender) acceptsOthers(ctx context.Context, refused string, reply *refus
 		others = append(others, "postmaster@"+s.domain())
 	}
 
-	_ = s.transaction(ctx, func(conn *smtp.Client) error { // after any failure, accepts stays false
+	_ = s.transaction(ctx, others, func(conn *smtp.Client) error { // after any failure, accepts stays false
 		for _, other := range others {
 			accepts = accepts || (other != "" && other != refused && conn.Rcpt(path(other)) == nil)
 		}

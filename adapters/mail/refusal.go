@@ -21,31 +21,27 @@ const (
 var (
 	// enhancedCode matches the RFC 3463 status code, such as 5.1.1, with which the text of an SMTP reply may begin.
 	enhancedCode = regexp.MustCompile(`^[45]\.\d{1,3}\.\d{1,3}\b`)
-	// aboutAddress matches the RFC 3463 codes for an address that is invalid or does not exist. aboutMailbox matches
-	// the codes for a mailbox that cannot accept the message, for example because it is full.
-	aboutAddress = regexp.MustCompile(`^.\.(1\.([1-46]|10)|2\.1)$`)
-	aboutMailbox = regexp.MustCompile(`^.\.2\.[023]$`)
-	// aboutRelaying matches the words with which servers refuse to carry a client's mail to other domains.
-	aboutRelaying = regexp.MustCompile(`(?i)(^|\s)(relay|authenticat)`)
+	// aboutAddress matches the RFC 3463 codes for a recipient's address that is invalid or does not exist. aboutMailbox
+	// matches those for a mailbox that is disabled or full, or takes no message of this size.
+	aboutAddress = regexp.MustCompile(`^.\.1\.([1-46]|10)$`)
+	aboutMailbox = regexp.MustCompile(`^.\.2\.[123]$`)
 )
 
-// refusal is a negative reply of the SMTP server.
+// refusal is a negative reply of the SMTP server, without its text, which may contain personal data.
 type refusal struct {
 	step   string
 	code   int    // such as 550
 	status string // the RFC 3463 code, or ""
-	text   string // may contain personal data, so Error omits it
 }
 
 // asRefusal converts the server's negative reply at the given step to a *refusal. It returns any other error, or nil,
-// unchanged. It removes recipient from the reply, so that no pattern can match within the address.
-func asRefusal(step string, err error, recipient string) error {
+// unchanged.
+func asRefusal(step string, err error) error {
 	reply, ok := errors.AsType[*textproto.Error](err)
 	if !ok {
 		return err
 	}
-	text := strings.ReplaceAll(reply.Msg, recipient, "")
-	return &refusal{step: step, code: reply.Code, status: enhancedCode.FindString(text), text: text}
+	return &refusal{step: step, code: reply.Code, status: enhancedCode.FindString(reply.Msg)}
 }
 
 func (r *refusal) Error() string {
@@ -54,8 +50,9 @@ func (r *refusal) Error() string {
 
 // classify wraps r in the error that tells the engine whether to retry; see [Sender.SendNotification].
 //
-// Many servers refuse the recipient when the sender is at fault, and no code tells the two apart reliably. So the
-// refusal of a recipient concerns that address only if acceptsOthers reports that the server takes other mail.
+// Many servers refuse the recipient when the sender is at fault. So the refusal of a recipient concerns that address
+// only if acceptsOthers reports that the server takes other mail. Even then, the message is given up only if the status
+// code names the recipient's address or mailbox.
 func (r *refusal) classify(acceptsOthers func() bool) error {
 	isClosing := r.code == 421
 	isCongested := strings.HasSuffix(r.status, ".4.5") // or the sender's quota is used up
@@ -68,11 +65,8 @@ func (r *refusal) classify(acceptsOthers func() bool) error {
 		return r
 	case aboutAddress.MatchString(r.status): // a server may check the address only at the end of the message
 		return &errs.RejectedError{Err: r, IsAddress: true}
-	case r.step == stepEnd || r.code == 552 || aboutMailbox.MatchString(r.status):
-		return &errs.RejectedError{Err: r}
-	case aboutRelaying.MatchString(r.text):
-		// The server takes mail only for its own domains. Keep the message until the operator has set up a login.
-		return r
+	case r.step == stepRecipient && aboutMailbox.MatchString(r.status): // later, the mailbox may be the sender's
+		return &errs.RejectedError{Err: r, IsAddress: r.status == "5.2.1"}
 	}
-	return &errs.RejectedError{Err: r, IsAddress: true}
+	return r // such as a refusal to relay, which the operator can mend
 }

@@ -87,14 +87,17 @@ func outcome(ctx context.Context, sender *mail.Sender, to string) string {
 }
 
 func TestRefusalConcernsOneAddressUnlessServerRefusesEverybody(t *testing.T) {
-	const to = "relay.lan@home.example" // its first word must not be taken for the server's
+	const to = "lan@home.example"
 	for reply, want := range map[string]string{
 		"550 5.1.1 <" + to + ">: User unknown in relay recipient table": "drop the address",
 
-		"550 5.4.1 Recipient address rejected: Access denied": "drop the address",
-		"554 5.7.1 " + to + " is blocked":                     "drop the address",
-		"550 Unrouteable address":                             "drop the address",
-		"550 5.7.1 No such user, goodbye":                     "drop the address", // and the server hangs up
+		"553 sorry, that domain isn't in my list of allowed rcpthosts (#5.7.1)": "retry the message",
+
+		"550 5.1.1 No such user, goodbye":                     "drop the address", // and the server hangs up
+		"550 5.2.1 Mailbox disabled":                          "drop the address",
+		"550 5.4.1 Recipient address rejected: Access denied": "retry the message",
+		"554 5.7.1 " + to + " is blocked":                     "retry the message",
+		"550 Unrouteable address":                             "retry the message",
 		"552 5.2.2 Mailbox full":                              "drop the message",
 		"450 4.2.0 Greylisted":                                "retry the message",
 		"451 4.4.3 Domain lookup failed":                      "retry the message",
@@ -119,6 +122,51 @@ func TestRefusalConcernsOneAddressUnlessServerRefusesEverybody(t *testing.T) {
 	}
 }
 
+func TestRefusalAfterTheMessageDropsItOnlyForAnUnknownRecipient(t *testing.T) {
+	for reply, want := range map[string]string{
+		"550 5.1.1 User unknown": "drop the address",
+		"550 5.7.60 Client does not have permissions to send as this sender": "retry the message",
+		"550 5.1.8 Bad outbound sender":                                      "retry the message",
+		"554 5.2.2 The sender's mailbox is full":                             "retry the message",
+		"554 Transaction failed":                                             "retry the message",
+	} {
+		server := scriptedServer(t, nil, func(line string) string { return map[string]string{".": reply}[line] })
+		if got := outcome(t.Context(), senderFor(t, "smtp://"+server), "lan@home.example"); got != want {
+			t.Errorf("%q: %s, want %s", reply, got, want)
+		}
+	}
+}
+
+func TestSMTPUTF8IsAskedForOnlyIfAnAddressNeedsIt(t *testing.T) {
+	for _, c := range []struct {
+		to, replyTo string
+		want        bool
+	}{
+		{"lan@home.example", "desk@ward.example", false},
+		{"Nguyễn Lan <lan@home.example>", "", false},
+		{"nguyễn@home.example", "", true},
+		{"lan@home.example", "quầy@ward.example", true},
+	} {
+		var isAsked atomic.Bool
+		sender := senderFor(t, "smtp://"+scriptedServer(t, nil, func(line string) string {
+			if strings.HasPrefix(line, "MAIL") {
+				isAsked.Store(strings.Contains(line, "SMTPUTF8"))
+			}
+			if strings.HasPrefix(line, "EHLO") {
+				return "250-ready\r\n250 SMTPUTF8"
+			}
+			return ""
+		}))
+		err := sender.SendNotification(t.Context(), outbound.Notification{
+			ID: "1", To: outbound.Recipient{Email: c.to}, ReplyTo: c.replyTo,
+			Sender: "Phường Hòa Bình", Subject: "Hồ sơ", Text: "Đã nhận",
+		})
+		if err != nil || isAsked.Load() != c.want {
+			t.Errorf("%+v: asked for SMTPUTF8: %t, error: %v", c, isAsked.Load(), err)
+		}
+	}
+}
+
 func TestEarlierDeliveryShowsThatServerAcceptsOthersOnlyWhileItStillDoes(t *testing.T) {
 	var isBroken atomic.Bool
 	sender := senderFor(t, "smtp://"+scriptedServer(t, nil, func(line string) string {
@@ -135,7 +183,7 @@ func TestEarlierDeliveryShowsThatServerAcceptsOthersOnlyWhileItStillDoes(t *test
 	}
 
 	expect("kim@ward.example", "sent")
-	expect("lan@home.example", "drop the address")
+	expect("lan@home.example", "retry the message")
 	isBroken.Store(true)
 	expect("lan@home.example", "pause all mail")
 }

@@ -140,7 +140,7 @@ func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
 	case !strings.Contains(s.conn.Hostname(), "."):
 		return &smtp.SMTPError{Code: 504, EnhancedCode: smtp.EnhancedCode{5, 5, 2}, Message: "greet with a full host name"}
 	case strings.HasPrefix(to, "nobody"):
-		return &smtp.SMTPError{Code: 550, Message: to + " is not known here"}
+		return &smtp.SMTPError{Code: 550, EnhancedCode: smtp.EnhancedCode{5, 1, 1}, Message: to + " is not known here"}
 	case strings.HasPrefix(to, "later"):
 		return &smtp.SMTPError{Code: 450, EnhancedCode: smtp.EnhancedCode{4, 2, 0}, Message: to + " is greylisted"}
 	}
