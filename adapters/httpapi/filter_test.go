@@ -61,3 +61,10 @@ func (w *fixture) wantAdvice(t *testing.T, path, advice string) {
 		t.Errorf("%s is refused with %q, want %q", path, problem.Detail, advice)
 	}
 }
+
+func TestQueryThatCannotBeDecodedIsRefused(t *testing.T) {
+	w := newFixture(t)
+	for _, query := range []string{"value=shop%3DJuice+100%", "procedure=permit;state=sign", "%zz=1"} {
+		w.wantAdvice(t, "/cases?"+query, "the query cannot be decoded")
+	}
+}

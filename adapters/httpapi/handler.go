@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"net/url"
 	"reflect"
 	"slices"
 	"strconv"
@@ -96,12 +97,17 @@ func (c *call) chooseClient() error {
 	return nil
 }
 
-// checkInput runs the input checks that come before the huma framework's schema validation. It rejects a repeated query
-// parameter, unless that parameter is a list, and a filter that would be ignored. It also buffers and checks the
+// checkInput runs the input checks that come before the huma framework's schema validation. It rejects a malformed
+// query, a repeated parameter that is not a list, and a filter that would be ignored. It also buffers and checks the
 // request body, unless the body is a file upload, which is streamed.
 func (c *call) checkInput() error {
+	query, err := url.ParseQuery(c.r.URL.RawQuery)
+	if err != nil { // URL.Query would drop the parameter, and a list would then be unfiltered
+		return c.invalid("query", "the query cannot be decoded; percent-encode each value, for example %s as %s and %s as %s",
+			"%", "%25", ";", "%3B")
+	}
 	// Reject a repeated parameter, because a proxy and this server might each use a different value.
-	for name, values := range c.r.URL.Query() {
+	for name, values := range query {
 		if len(values) > 1 && !isListParameter(c.operation, name) {
 			return c.invalid(c.safePlace("query."+name), "the parameter appears twice")
 		}

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"crypto/subtle"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -167,12 +168,17 @@ func (s *server) verifyCallback(
 		return "", nil, notVerified(err)
 	}
 
+	query := r.URL.Query()
+	if query.Has("error") { // RFC 6749, section 4.1.2.1
+		refusal := fmt.Errorf("the provider answered %.60q: %.200q", query.Get("error"), query.Get("error_description"))
+		return flow.next, nil, notVerified(refusal)
+	}
+
 	provider, config, err := client.discover(r.Context(), s.baseURL(r))
 	if err != nil {
 		return flow.next, nil, err
 	}
-	code := r.URL.Query().Get("code")
-	tokens, err := config.Exchange(withHTTPClient(r.Context()), code, oauth2.VerifierOption(flow.verifier))
+	tokens, err := config.Exchange(withHTTPClient(r.Context()), query.Get("code"), oauth2.VerifierOption(flow.verifier))
 	// If the provider refused the code, the user should sign in again. A 5xx status means that the provider is
 	// unavailable.
 	refusal, hasAnswered := errors.AsType[*oauth2.RetrieveError](err)

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"strings"
 	"testing"
 	"time"
 
@@ -220,5 +221,20 @@ func TestProvidersOwnSessionDoesNotSignTheNextPersonIn(t *testing.T) {
 		if p.granted.Get("prompt") != "login" || p.granted.Get("max_age") != "0" {
 			t.Errorf("the provider was asked for %v", p.granted)
 		}
+	}
+}
+
+func TestLogNamesTheErrorWithWhichTheProviderAnswered(t *testing.T) {
+	w, p := newFixture(t), newProvider(t)
+	var log strings.Builder
+	b := newBrowser(w.newNode(t, httpapi.Config{
+		OpenID: &httpapi.OpenID{Issuer: p.URL, ClientID: "motcua", ClientSecret: "s"},
+		Log:    slog.New(slog.NewTextHandler(&log, nil)),
+	}), site)
+
+	back := strings.Replace(p.authorise(t, b), "code=once", "error=invalid_scope&error_description=no+email", 1)
+	expectPage(t, b.send(t, back, nil), http.StatusUnauthorized)
+	if !strings.Contains(log.String(), "invalid_scope") || !strings.Contains(log.String(), "no email") {
+		t.Errorf("the log is %q", &log)
 	}
 }
