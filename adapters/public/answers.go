@@ -122,6 +122,13 @@ func (req *request) readAnswers(task *submission) (*answers, error) {
 			given.values[name] = rest
 		}
 	}
+
+	for _, field := range task.fields {
+		doubt := i18n.AmbiguousNumber(given.values.Get(numberPrefix+field.Name), req.lang)
+		if field.Type == view.TypeNumber && !doubt.IsZero() {
+			given.addProblem(field.Name, sentence(doubt.In(req.lang)))
+		}
+	}
 	return given, nil
 }
 

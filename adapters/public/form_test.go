@@ -235,3 +235,17 @@ func TestPagesFailUnlessMountedThroughHTTPAPI(t *testing.T) {
 
 	f.visit("").scan(f.receive("Đỗ Minh")).expect(http.StatusInternalServerError, "httpapi.Config.Public")
 }
+
+func TestDecimalThatCouldBeThousandsIsRefusedWithBothReadings(t *testing.T) {
+	f := newFixture(t)
+	hoa := f.visit("hoa")
+	form := hoa.open(permitOffer+"/apply").enter("value.owner", "Mai Thị Hoa").enter("value.work", "front")
+	form.enter("number.floors", "3").enter("number.area", "20,000")
+
+	refused := hoa.press(form, "Xem lại", requestFile).expect(http.StatusUnprocessableEntity, "20000", "20,0000")
+	checking := hoa.press(refused.enter("number.area", "20,0000"), "Xem lại").expect(http.StatusOK)
+	number := hoa.press(checking, "Nộp hồ sơ").expect(http.StatusOK).number()
+	if area := f.read(number).Values["area"]; area != "20" {
+		t.Errorf("the area is %v, want 20", area)
+	}
+}

@@ -46,6 +46,21 @@ func ParseNumber(s string, l Lang) (string, bool) {
 	return sign + whole, true
 }
 
+// likeThousands matches a number whose one separator could be a decimal separator, or could separate thousands.
+var likeThousands = regexp.MustCompile(`^(-?[1-9]\d{0,2})([.,])(\d{3})$`)
+
+// AmbiguousNumber returns how to write each reading of s, if s has three decimals in language l but would be a whole
+// number in the other notation. Examples are "20.000" in English and "20,000" in Vietnamese. Otherwise it returns the
+// zero Text. Adding a zero, as in "20.0000", removes the doubt.
+func AmbiguousNumber(s string, l Lang) Text {
+	parts := likeThousands.FindStringSubmatch(strings.TrimSpace(Plain(s)))
+	if parts == nil || (parts[2] == ",") != (l.Known() == VI) {
+		return Text{}
+	}
+	return T("%s can be read in two ways; write %s if you mean thousands, or %s if you mean decimals",
+		parts[0], parts[1]+parts[3], parts[0]+"0")
+}
+
 // Number formats a plain decimal number for display, with each language's separators. For example, "1250.5" becomes
 // "1.250,5" in Vietnamese and "1,250.5" in English.
 func Number(s string) Text {

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -36,6 +37,11 @@ var (
 	hintSupplier    = i18n.T("the file of the procedure named here has errors; lint that file to see them")
 	hintChild       = i18n.T("the child procedure's file has errors; lint that file")
 )
+
+const noBreakSpace = "\u00a0"
+
+// noBreakInSyntax matches a line up to a no-break space that indents it, or that follows its dash or its key.
+var noBreakInSyntax = regexp.MustCompile(`^[ -]*(?:[\w.-]+:)?` + noBreakSpace)
 
 func hintDidYouMean(name string) i18n.Text {
 	return i18n.T("did you mean “%s”?", name)

@@ -39,8 +39,9 @@ type reader struct {
 	lines       []string // the file's text, used for hints in error messages
 	positions   Positions
 	diagnostics Diagnostics
-	misspelt    []string  // correct paths of misspelt keys, which must not also be reported as missing
-	sections    []section // the keys that each part of the file allows, for hints about misplaced keys
+	expressions []expression // the conditions and formulas, for [Parsed.CheckNew]
+	misspelt    []string     // correct paths of misspelt keys, which must not also be reported as missing
+	sections    []section    // the keys that each part of the file allows, for hints about misplaced keys
 }
 
 // parseYAML checks the size and encoding of the YAML text b, and parses it into a tree of nodes. The returned reader
@@ -280,6 +281,14 @@ func (r *reader) buildDocument(f *ast.File) *node {
 // reportSyntax records err, an error from the YAML parser, as a diagnostic (C00) with a translated message and a hint.
 // If err has no position, the start of the file is used.
 func (r *reader) reportSyntax(err error) {
+	// The parser takes a no-break space for a letter, and so fails in ways that say nothing about it.
+	for i, line := range r.lines {
+		if start := noBreakInSyntax.FindString(line); start != "" {
+			r.addErrorAt(Position{i + 1, utf8.RuneCountInString(start)}, "C00", "", i18n.T("no-break space").String()).Hint = hintNoBreak
+			return
+		}
+	}
+
 	pos := Position{1, 1}
 	message := "the YAML cannot be parsed"
 
@@ -423,6 +432,10 @@ func (r *reader) buildPair(parent *node, entry *ast.MappingValueNode, path strin
 	}
 
 	name := keyToken.Value
+	if strings.Contains(name, noBreakSpace) {
+		r.addErrorAt(position(keyToken), "C38 key", path).Hint = hintNoBreak
+		return
+	}
 
 	// Officer IDs have their own limit, and may be longer than other names.
 	isOfficerID := strings.HasSuffix(path, ".officers") && len(name) <= organisation.MaxOfficerID
@@ -482,6 +495,9 @@ func (r *reader) buildScalar(parsed ast.Node, path string) *node {
 	}
 
 	r.classifyScalar(value, tok, path)
+	if key := lastKey(path); key == "when" || key == "computed" {
+		r.expressions = append(r.expressions, expression{path, value.text})
+	}
 	return value
 }
 
@@ -498,7 +514,7 @@ func (r *reader) classifyScalar(n *node, tok *token.Token, path string) {
 	// Other numbers, such as 1.5, are allowed only as the minimum or maximum of a data field.
 	case n.plain && isBound(path) && plainNumber.MatchString(n.text):
 		n.kind = numberNode
-	case n.plain && isBound(path) && plainDate.MatchString(n.text): // a bound that is a date needs no quotes
+	case n.plain && plainDate.MatchString(n.text): // a date means the same to every parser that recognises it
 	case n.plain && (n.text == "true" || n.text == "false"):
 		n.kind = boolNode
 	case n.plain && isAmbiguous(n.text):

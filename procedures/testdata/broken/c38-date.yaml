@@ -2,7 +2,7 @@
 language: 1
 procedure: sample
 version: 1
-code: 2026-03-01
+code: 2026-3-1
 title: Mẫu | Sample
 legal: {basis: [Nghị định 1]}
 roles:

@@ -326,6 +326,9 @@ func (c *inputConverter) valueOfField(field *procedure.Field, value input.Value)
 
 	switch {
 	case c.cmd.Localised && value.WasText(): // typed by a person, in the notation of their language and district
+		if c.isOnPage && field.Type == procedure.Decimal {
+			converted.FieldError = cmp.Or(converted.FieldError, i18n.AmbiguousNumber(converted.Text, c.lang))
+		}
 		if text, ok := c.readTyped(field.Type, converted.Text, c.zone); ok {
 			converted.Text = text
 		} else {

@@ -46,6 +46,7 @@ type submission struct {
 	service  *service    // the external program that sent the command, or nil
 	disabled []string    // the built-in events that are disabled
 	lang     i18n.Lang   // the language for parsing numbers that a person typed
+	isOnPage bool        // the input was typed on a page, and so does not come from a script
 	id       uuid.UUID   // the command ID to store in the journal; zero in a preview
 	ifMatch  record.ETag // Command.IfMatch, parsed; zero if it is empty
 	now      time.Time
@@ -235,6 +236,7 @@ func (x executor) draftSubmission(cmd Command) (*submission, error) {
 		channel:  who.Channel,
 		disabled: x.Config.DisabledBuiltins,
 		lang:     x.Lang,
+		isOnPage: x.IsRemote && cmd.Localised,
 		now:      x.At,
 		random:   x.Config.Random,
 	}
