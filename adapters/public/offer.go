@@ -1,13 +1,12 @@
 package public
 
 import (
-	"cmp"
 	"net/http"
 	"slices"
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/applicant"
-	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view/alphabet"
 )
 
 // maxDistrictsWithOffers is the largest number of districts for which the home page lists procedures directly. If there
@@ -44,7 +43,7 @@ func (req *request) showHome() error {
 		return err
 	}
 	districts := all.Districts
-	slices.SortFunc(districts, func(a, b applicant.District) int { return compareTitles(a.Title, b.Title) })
+	alphabet.Sort(req.lang, districts, func(d applicant.District) string { return d.Title })
 
 	query := req.r.URL.Query()
 	page := offersPage{
@@ -90,7 +89,7 @@ func (req *request) renderOffers(page offersPage, districts []applicant.District
 		if err != nil {
 			return err
 		}
-		slices.SortFunc(all.Offers, func(a, b applicant.Offer) int { return compareTitles(a.Title, b.Title) })
+		alphabet.Sort(req.lang, all.Offers, func(o applicant.Offer) string { return o.Title })
 		for _, offer := range all.Offers {
 			rows = append(rows, row{offer, i})
 		}
@@ -108,9 +107,6 @@ func (req *request) renderOffers(page offersPage, districts []applicant.District
 	page.Offers = slices.DeleteFunc(page.Offers, func(d districtOffers) bool { return d.Offers == nil })
 	return req.render(http.StatusOK, "offers.html", page)
 }
-
-// compareTitles orders titles alphabetically, ignoring case and accents.
-func compareTitles(a, b string) int { return cmp.Compare(i18n.Fold(a), i18n.Fold(b)) }
 
 // district returns the district whose id is in the request's URL. It returns ErrNotFound if there is no such district.
 func (req *request) district() (applicant.District, error) {

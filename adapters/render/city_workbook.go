@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/alphabet"
 )
 
 // Workbook writes a management overview as an Excel file (.xlsx) in the given language. The file has these sheets:
@@ -130,12 +131,19 @@ func (p *Printer) periodicSheet(cases []report.CaseRow) sheet {
 		*report.CaseRow
 		field, procedure string
 	}
+	spellings := map[string]string{}
+	firstSpelling := func(name string) string {
+		folded := i18n.Fold(name)
+		spellings[folded] = cmp.Or(spellings[folded], name)
+		return spellings[folded]
+	}
 	sorted := make([]sortedRow, len(cases))
 	for i := range cases {
-		sorted[i] = sortedRow{&cases[i], i18n.Fold(cases[i].Field), i18n.Fold(cases[i].Procedure)}
+		sorted[i] = sortedRow{&cases[i], firstSpelling(cases[i].Field), firstSpelling(cases[i].Procedure)}
 	}
+	compare := alphabet.Order(p.Lang)
 	slices.SortStableFunc(sorted, func(a, b sortedRow) int {
-		return cmp.Or(cmp.Compare(a.field, b.field), cmp.Compare(a.procedure, b.procedure))
+		return cmp.Or(compare(a.field, b.field), compare(a.procedure, b.procedure))
 	})
 
 	total := addLine(p.Tr("Total"), "")

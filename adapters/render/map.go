@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/alphabet"
 )
 
 // MapStyle is the CSS that a page must include in order to show the SVG drawings of a [ProcessMap].
@@ -211,7 +212,7 @@ func (s *mapSubject) unitTitles(roles []string) string {
 			}
 		}
 	}
-	slices.Sort(titles)
+	slices.SortFunc(titles, alphabet.Order(s.Lang))
 	return strings.Join(slices.Compact(titles), "; ")
 }
 

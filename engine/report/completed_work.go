@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view/alphabet"
 )
 
 // officerWork accumulates the data for one officer's work log, one case at a time. It records the cases that the
@@ -23,6 +24,7 @@ import (
 // It also records every visit by any officer, so that the log can compare the officer with colleagues.
 type officerWork struct {
 	officer  string
+	lang     i18n.Lang
 	receipts []datedWork
 	visits   map[visitID]workedVisit
 
@@ -258,7 +260,7 @@ func (w *officerWork) medianSteps(officers []string, period store.TimeRange) flo
 
 // sumWork builds a WorkLog from a list of items. It fills in the items, the overall totals, and the subtotals for each
 // action of each procedure. The caller fills in the other fields.
-func sumWork(all []datedWork) WorkLog {
+func sumWork(lang i18n.Lang, all []datedWork) WorkLog {
 	doc := WorkLog{Kinds: []WorkCount{}, Items: []CompletedWork{}}
 	for i := range all {
 		work := &all[i].CompletedWork
@@ -280,7 +282,7 @@ func sumWork(all []datedWork) WorkLog {
 		countWork(&doc.WorkTotals, work)
 	}
 
-	slices.SortStableFunc(doc.Kinds, func(a, b WorkCount) int { return cmp.Compare(a.Title, b.Title) })
+	alphabet.Sort(lang, doc.Kinds, func(kind WorkCount) string { return kind.Title })
 	return doc
 }
 

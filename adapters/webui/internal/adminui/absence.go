@@ -72,7 +72,7 @@ func (a *Administration) absentees() (list []view.Choice) {
 			list = append(list, view.Choice{Value: id, Title: a.district.OfficerName(id)})
 		}
 	}
-	return forms.SortedChoices(list)
+	return forms.SortedChoices(a.Lang, list)
 }
 
 func (a *Administration) listAbsences(staff []view.Choice) error {

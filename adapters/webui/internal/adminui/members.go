@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/view/alphabet"
 )
 
 // membersPage is the template data for the page on which a province sets up the districts that it oversees (its
@@ -93,8 +94,9 @@ func (a *Administration) surveyMembers() (survey memberSurvey, err error) {
 		return survey, err
 	}
 
-	byTitle := func(x, y string) int { return ui.CompareTitles(rosters[x].Title.VI, rosters[y].Title.VI) }
-	for _, id := range slices.SortedFunc(maps.Keys(rosters), byTitle) {
+	ids := slices.Sorted(maps.Keys(rosters))
+	alphabet.Sort(a.Lang, ids, func(id string) string { return rosters[id].Title.In(a.Lang) })
+	for _, id := range ids {
 		roster := rosters[id]
 		isOfProvince := id != a.file.District && roster.Organisation.Province() == a.file.District
 		if !isOfProvince || !a.Can(auth.OpDistrictLoad, id) {

@@ -377,7 +377,7 @@ func (c *change) posts() []view.Choice {
 			posts = append(posts, view.Choice{Value: unit.ID + " " + officer.ID, Title: title})
 		}
 	}
-	return forms.SortedChoices(posts)
+	return forms.SortedChoices(c.Lang, posts)
 }
 
 // giveRole applies the user's choice of who performs a role. The answer is a unit id, optionally followed by a space

@@ -67,7 +67,7 @@ func signatureFields(req *ui.Request, m *procedure.Machine, feeDue string) (fiel
 		field := forms.Field{Title: declared.Title.In(req.Lang), Input: "text", Optional: true}
 		field.Name = signaturePrefix + forms.ValuePrefix + name
 		if name == procedure.SignedBy {
-			field.Offered = forms.Signers(&req.Home)
+			field.Offered = forms.Signers(req.Lang, &req.Home)
 		}
 		if declared.Type == procedure.Money {
 			field.Name = signaturePrefix + forms.NumberPrefix + name

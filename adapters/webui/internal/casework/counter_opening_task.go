@@ -48,7 +48,7 @@ func askForLead(req *ui.Request, form *forms.TransitionForm, m *procedure.Machin
 		}
 	}
 	registry := m.Role(m.NextOpenState(m.Open).Owner).Title.In(req.Lang)
-	field.Choices = append(forms.SortedChoices(field.Choices), view.Choice{Title: req.Tr("Leave the choice to: %s", registry)})
+	field.Choices = append(forms.SortedChoices(req.Lang, field.Choices), view.Choice{Title: req.Tr("Leave the choice to: %s", registry)})
 	form.Fields = append(form.Fields, field)
 }
 

@@ -281,7 +281,7 @@ func askWhere(req *ui.Request, part *RolloutPart, form *forms.Inputs, catalogue 
 		return []string{req.User.District}
 	}
 	label := req.Tr("Pilot wards or departments")
-	part.Where = form.Tick("district", label, nil, forms.SortedChoices(choices))
+	part.Where = form.Tick("district", label, nil, forms.SortedChoices(req.Lang, choices))
 	return part.Where.Values
 }
 
@@ -348,7 +348,7 @@ func standardUnits(req *ui.Request, isLone bool) (units []view.Choice, err error
 	for _, unit := range file.Units {
 		units = append(units, view.Choice{Value: unit.ID, Title: unit.Title.In(req.Lang)})
 	}
-	return forms.SortedChoices(units), nil
+	return forms.SortedChoices(req.Lang, units), nil
 }
 
 // unitsOfDepartments returns the units of a province's departments, as choices for a menu. Each department is a
@@ -367,7 +367,7 @@ func unitsOfDepartments(req *ui.Request, departments []string) (units []view.Cho
 			units = append(units, view.Choice{Value: id + ":" + unit.ID, Title: department.Title + ": " + unit.Title})
 		}
 	}
-	return forms.SortedChoices(units), nil
+	return forms.SortedChoices(req.Lang, units), nil
 }
 
 // addOutcome fills in the section of a page that shows the effect of putting procedures in force, whether previewed or

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/alphabet"
 )
 
 // cataloguePage is the template data for the list of published procedures. Own holds the procedures that the user's
@@ -48,14 +49,10 @@ func (r Row) Texts() web.Searchable {
 	return web.Searchable{Title: r.Title, Code: r.Code, Sector: r.Sector}
 }
 
-// SortRows sorts rows by title, ignoring case and diacritics, and then by name. The names must be distinct. Sort keys
-// are computed once for each row, because there may be thousands of rows.
-func SortRows(rows []Row) {
-	keys := make(map[string]string, len(rows))
-	for _, row := range rows {
-		keys[row.Name] = i18n.Fold(row.Title) + " " + row.Name
-	}
-	slices.SortFunc(rows, func(a, b Row) int { return cmp.Compare(keys[a.Name], keys[b.Name]) })
+// SortRows sorts rows by title, and then by name.
+func SortRows(lang i18n.Lang, rows []Row) {
+	compare := alphabet.Order(lang)
+	slices.SortFunc(rows, func(a, b Row) int { return cmp.Or(compare(a.Title, b.Title), cmp.Compare(a.Name, b.Name)) })
 }
 
 // Show serves the catalogue, a searchable list of all published procedures. The procedures that the user's district
@@ -92,8 +89,8 @@ func addCatalogueRows(req *ui.Request, page *cataloguePage, usual map[string]vie
 	for _, version := range usual {
 		others = append(others, RowOfVersion(version))
 	}
-	SortRows(own)
-	SortRows(others)
+	SortRows(req.Lang, own)
+	SortRows(req.Lang, others)
 	page.InUse = len(own)
 
 	page.Query = strings.TrimSpace(req.R.URL.Query().Get("q"))

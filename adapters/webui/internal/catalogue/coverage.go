@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view/alphabet"
 )
 
 // coveragePage is the template data for the page that compares a province's wards. The page says which procedures are
@@ -43,11 +45,11 @@ func (l shortList) First() []string { return ui.FirstN(l, shortListLength) }
 func (l shortList) Rest() []string { return l[len(l.First()):] }
 
 // titlesOf looks up each district ID in titles, and returns the display names in alphabetical order.
-func titlesOf(districts []string, titles map[string]string) (list shortList) {
+func titlesOf(lang i18n.Lang, districts []string, titles map[string]string) (list shortList) {
 	for _, district := range districts {
 		list = append(list, titles[district])
 	}
-	slices.SortFunc(list, ui.CompareTitles)
+	slices.SortFunc(list, alphabet.Order(lang))
 	return list
 }
 
@@ -69,7 +71,7 @@ func ShowCoverage(req *ui.Request) error {
 	}
 	page.Headline = page.Verdict
 	if hasCommonCatalogue(&doc) {
-		page.Common = slices.SortedFunc(slices.Values(doc.Common), ui.CompareTitles)
+		page.Common = slices.SortedFunc(slices.Values(doc.Common), alphabet.Order(req.Lang))
 		if len(doc.Exceptions) > 0 && len(doc.Vacancies) == 0 {
 			page.Headline = req.Tr("%d {procedure is|procedures are} identical in all %d wards.",
 				len(doc.Common), doc.Wards)
@@ -86,7 +88,7 @@ func ShowCoverage(req *ui.Request) error {
 	for _, class := range slices.Sorted(maps.Keys(doc.Classes)) {
 		page.Classes = append(page.Classes, coverageRow{
 			Subjects:  shortList{req.Tr("Class “%s”", class)},
-			Districts: titlesOf(doc.Classes[class], doc.Titles),
+			Districts: titlesOf(req.Lang, doc.Classes[class], doc.Titles),
 		})
 	}
 	return req.Render(http.StatusOK, "catalogue/coverage.html", page)
@@ -118,7 +120,7 @@ func exceptionRows(req *ui.Request, doc *admin.Coverage) (rows []coverageRow) {
 		key := string(exception.Kind) + " " + strings.Join(exception.Districts, " ")
 		if _, hasRow := rowOf[key]; !hasRow {
 			rowOf[key] = len(rows)
-			districts := titlesOf(exception.Districts, doc.Titles)
+			districts := titlesOf(req.Lang, exception.Districts, doc.Titles)
 			rows = append(rows, coverageRow{Label: labels[exception.Kind], Districts: districts})
 		}
 		row := &rows[rowOf[key]]

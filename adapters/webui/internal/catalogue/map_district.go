@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/alphabet"
 )
 
 // This file chooses the district whose statistics a procedure's diagram shows.
@@ -30,7 +31,7 @@ func measuredDistricts(req *ui.Request, all *view.Catalogue, name string) (list 
 			}
 		}
 	}
-	slices.SortFunc(list, func(a, b measuredDistrict) int { return ui.CompareTitles(a.title, b.title) })
+	alphabet.Sort(req.Lang, list, func(d measuredDistrict) string { return d.title })
 	return list
 }
 

@@ -46,7 +46,7 @@ func GroupRollouts(req *ui.Request, doc *view.Catalogue) (all rollouts) {
 				Decision:  version.Decision,
 				Stage:     render.AdoptionStage(adoption, req.Cal.Zone().FormatDate, req.Lang),
 				IsPilot:   adoption.IsPilot,
-				Districts: titlesOf(adoption.Districts, doc.Titles),
+				Districts: titlesOf(req.Lang, adoption.Districts, doc.Titles),
 			}
 			batches[id] = found
 			*list = append(*list, found)

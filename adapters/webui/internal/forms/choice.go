@@ -6,13 +6,16 @@ import (
 
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/alphabet"
 )
 
 // SortedChoices sorts a list by title, in place, and returns it.
-func SortedChoices(list []view.Choice) []view.Choice {
+func SortedChoices(lang i18n.Lang, list []view.Choice) []view.Choice {
+	compare := alphabet.Order(lang)
 	slices.SortFunc(list, func(x, y view.Choice) int {
-		return cmp.Or(ui.CompareTitles(x.Title, y.Title), cmp.Compare(x.Value, y.Value))
+		return cmp.Or(compare(x.Title, y.Title), cmp.Compare(x.Value, y.Value))
 	})
 	return list
 }
@@ -28,7 +31,7 @@ func ChoicesOf(option *view.Option, key string) []view.Choice {
 }
 
 // Signers returns the sorted names of the officers who sign on behalf of a district.
-func Signers(district *view.District) (names []string) {
+func Signers(lang i18n.Lang, district *view.District) (names []string) {
 	for _, unit := range district.Units {
 		signsFor := func(p view.DistrictProcedure) bool { return slices.Contains(p.Roles[procedure.RankSigner], unit.ID) }
 		if !slices.ContainsFunc(district.Procedures, signsFor) {
@@ -40,6 +43,6 @@ func Signers(district *view.District) (names []string) {
 			}
 		}
 	}
-	slices.SortFunc(names, ui.CompareTitles)
+	slices.SortFunc(names, alphabet.Order(lang))
 	return slices.Compact(names)
 }

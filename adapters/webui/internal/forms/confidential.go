@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -51,12 +52,12 @@ func (c *Concerned) IsAsking() bool {
 }
 
 // newConcerned fills in the engine's question with the given answers. It returns nil if asked is nil.
-func newConcerned(asked *view.Concerned, user string, given url.Values) *Concerned {
+func newConcerned(lang i18n.Lang, asked *view.Concerned, user string, given url.Values) *Concerned {
 	if asked == nil {
 		return nil
 	}
 
-	concerned := &Concerned{Officers: sortedByTitle(asked.Officers), First: given.Get(concernsInput)}
+	concerned := &Concerned{Officers: SortedChoices(lang, slices.Clone(asked.Officers)), First: given.Get(concernsInput)}
 	if chosen := given[concernsInput]; len(chosen) > 1 {
 		concerned.Further = chosen[1:]
 	}
@@ -74,7 +75,7 @@ func newConcerned(asked *view.Concerned, user string, given url.Values) *Concern
 func completeConfidentialForm(req *ui.Request, form *TransitionForm, option *view.Option, given url.Values) {
 	if field := form.FieldFor(engine.KeyOfficer); field != nil && option.Event == engine.Exclude {
 		field.Input = "list"
-		field.Choices = sortedByTitle(field.Choices)
+		field.Choices = SortedChoices(req.Lang, slices.Clone(field.Choices))
 	}
 
 	for _, officer := range option.Named {
@@ -91,11 +92,6 @@ func completeConfidentialForm(req *ui.Request, form *TransitionForm, option *vie
 			},
 		})
 	}
-}
-
-func sortedByTitle(choices []view.Choice) []view.Choice {
-	byTitle := func(a, b view.Choice) int { return ui.CompareTitles(a.Title, b.Title) }
-	return slices.SortedFunc(slices.Values(choices), byTitle)
 }
 
 // readConcerned sets cmd.Exclude and cmd.Namesakes from a submitted form.

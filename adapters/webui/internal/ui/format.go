@@ -23,9 +23,6 @@ func ShortTitle(title string) string {
 	return title
 }
 
-// CompareTitles orders titles alphabetically, ignoring case and diacritics.
-func CompareTitles(a, b string) int { return strings.Compare(i18n.Fold(a), i18n.Fold(b)) }
-
 // Btoi returns 1 for true, and 0 for false.
 func Btoi(b bool) int {
 	if b {

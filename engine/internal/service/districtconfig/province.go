@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/input"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/alphabet"
 )
 
 // DistrictDiagnostics validates the districts named in a command's input fields. own is the ID of the case's own
@@ -182,13 +183,7 @@ func (svc *Service) districtChoices(
 		}
 	}
 
-	// Compute each sort key only once, because i18n.Fold is slow and every case page may list the districts.
-	folded := make(map[string]string, len(choices))
-	for _, choice := range choices {
-		folded[choice.Title] = i18n.Fold(choice.Title)
-	}
-	byTitle := func(a, b view.Choice) int { return strings.Compare(folded[a.Title], folded[b.Title]) }
-	slices.SortFunc(choices, byTitle)
+	alphabet.Sort(lang, choices, func(c view.Choice) string { return c.Title })
 	return choices, nil
 }
 

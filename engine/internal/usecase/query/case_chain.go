@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/alphabet"
 )
 
 // addChain fills in the links from a case to the other cases of the same application. An application gets a new case
@@ -215,7 +216,7 @@ func (c reader) districtsWithCopies(ctx context.Context, file *casefile.Case, er
 			pending = append(pending, transferPartners(other)...)
 		}
 	}
-	slices.Sort(titles)
+	slices.SortFunc(titles, alphabet.Order(c.Lang))
 	return slices.Compact(titles)
 }
 
