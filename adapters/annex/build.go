@@ -150,6 +150,10 @@ func (b *builder) add(t *table) error {
 		b.open.add(found, index, b.opts.Lang)
 		result.IsWithheld = !b.opts.Accept
 	}
+	for _, found := range t.unreadQuestions() {
+		b.open.add(found, index, b.opts.Lang)
+		result.IsWithheld = true
+	}
 	b.report.Procedures = append(b.report.Procedures, result)
 	return nil
 }

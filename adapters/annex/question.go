@@ -7,6 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/motcua/motcua/adapters/officefile"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -34,7 +35,7 @@ type Question struct {
 const (
 	QuestionColumn  = "column"  // the table has a second column of time limits
 	QuestionActor   = "actor"   // it is unclear who performs a step
-	QuestionRow     = "row"     // the purpose of a row is unclear, or the title is missing
+	QuestionRow     = "row"     // the purpose of a row is unclear, a cell is unreadable, or the title is missing
 	QuestionTime    = "time"    // a cell does not hold exactly one time limit, or has extra words
 	QuestionSum     = "sum"     // the total time is missing, or differs from the sum of the steps
 	QuestionWait    = "wait"    // a waiting period may really be an office's work
@@ -56,6 +57,34 @@ type question struct {
 	answer string // see Question.Answer
 	// isAnswered is true if the user has already accepted or corrected the row.
 	isAnswered bool
+}
+
+// unreadQuestion asks the user to correct the cell that [officefile.CheckCells] has rejected with err. Neither checking
+// the row nor Options.Accept answers the question, because the importer has no guess to confirm.
+func unreadQuestion(err error) question {
+	text := i18n.T("The row is held back until it is corrected, in the file or in the worksheet: %v.", i18n.ErrorText(err))
+	return question{code: QuestionRow, words: text.EN, text: text}
+}
+
+// unreadQuestions returns a question for each row of the table that has an unreadable cell in an imported column.
+func (t *table) unreadQuestions() (questions []question) {
+	for _, e := range slices.Concat(t.parents, t.ownRows()) {
+		var cells []string
+		for column, cell := range e.Cells {
+			if e.Kind == KindTitle || e.isParagraph() || e.heading.columns.Cell(column) != MeansNothing {
+				cells = append(cells, cell)
+			}
+		}
+		if err := officefile.CheckCells(cells...); err != nil && (e.Kind != KindNote || !e.IsChecked) {
+			found := unreadQuestion(err)
+			found.row = e
+			if officefile.CheckCells(e.time()) != nil {
+				found.code = QuestionTime
+			}
+			questions = append(questions, found)
+		}
+	}
+	return questions
 }
 
 // checker collects questions for the user about the parts of a table of steps that the importer may have misunderstood.

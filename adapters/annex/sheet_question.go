@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/officefile"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -81,6 +82,9 @@ func parseAnswer(answer string) string {
 func proposeLimit(cell, unit string) (proposal string, question i18n.Text) {
 	if cell == "" {
 		return "", i18n.Text{}
+	}
+	if err := officefile.CheckCells(cell); err != nil {
+		return "", i18n.T("The time limit was not read: %v. Which limit applies?", i18n.ErrorText(err))
 	}
 	excerpt := shorten(cell, 600)
 	found := earliestLimit(cell, unit)

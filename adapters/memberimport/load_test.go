@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -443,5 +444,12 @@ func TestOldWorkbookNamesFormerOfficerAndDateOfLeaving(t *testing.T) {
 		if want := "Vũ Anh left “Xã Tân An” on 10/03/2026"; records != 0 || !strings.Contains(notes, want) {
 			t.Errorf("%d records and the notes %q, want no records and %q", records, notes, want)
 		}
+	}
+}
+
+func TestErrorValueInStaffSheetIsRefused(t *testing.T) {
+	_, notes, err := newFixture(t).load(districtSheet, strings.Replace(staffSheet, "Vũ Anh", "#N/A", 1))
+	if got := fmt.Sprint(notes, err); err == nil || !strings.Contains(got, "“Name”, a cell shows the error “#N/A”") {
+		t.Errorf("got %s", got)
 	}
 }

@@ -277,6 +277,11 @@ func (b *book) addRow(r row, isHidden bool) {
 	if name := r.cell(titleColumn) + r.cell(nameColumn); strings.Contains(name, "?") {
 		b.diagnostics.add(r.place, "“%s” lost Vietnamese letters when it was saved; save the original as .xlsx or “CSV UTF-8”", name)
 	}
+	for _, column := range knownColumns {
+		if err := officefile.CheckCells(r.cell(column)); err != nil {
+			b.diagnostics.add(r.place, "in the column “%v”, %v", column, i18n.ErrorText(err))
+		}
+	}
 	for _, column := range requiredColumns(r.headings) {
 		if slices.Contains(r.headings, column) && r.cell(column) == "" {
 			b.diagnostics.add(r.place, "the cell “%v” is empty; fill it in, or delete the row", column)

@@ -4,6 +4,7 @@
 //
 // [Read] returns a whole file as a [Book], and a [TextReader] streams delimited text of any length. Text that is struck
 // out or hidden is left out, and so are raised footnote marks. [Clean] prepares a cell for display and comparison.
+// What cannot be read reliably is marked in the text, so callers must pass the cells that they use to [CheckCells].
 //
 // The API of this package may change in any release.
 package officefile
@@ -137,7 +138,7 @@ func (b *Book) merge(m MergedCell) {
 // rows must be stored in ascending order. Columns count from 0. put ignores empty text, and columns outside the range 0
 // to 255. It returns [ErrLarge] if the cell or the book exceeds a size limit.
 func (b *Book) put(line, column int, text string) error {
-	text = withoutFootnotes(text)
+	text = markSymbols(withoutFootnotes(text))
 	if text == "" || column < 0 || column >= maxColumns {
 		return nil
 	}

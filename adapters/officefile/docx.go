@@ -10,7 +10,7 @@ import (
 //
 // The document becomes one sheet. Each table row becomes a row of the sheet, and so does each paragraph outside a
 // table. Tracked changes are treated as accepted. A paragraph in a numbered list begins with its number, but bullets
-// are omitted.
+// are omitted. Each paragraph of a cell is a line of its text.
 func readDOCX(zipped *archive, mainPart string) (*Book, error) {
 	lists, err := readNumbering(zipped)
 	if err != nil {
@@ -40,10 +40,15 @@ type wordReader struct {
 	inside bool // whether the parser is in a <t> element, which holds visible text
 	whole  bool // whether the body was read to its end
 
-	// These two fields are used to ignore the content of an XML element. The first holds the element's name. The second
-	// counts the open elements of that name, to find the matching end tag.
-	skipped string
-	nested  int
+	// Each of these is the XML depth of an open element, or 0 if there is none.
+	skipped    int // its content is ignored
+	unknown    int // its text goes into an [unread] mark
+	formatting int // its content need not be among knownElements
+	frame      int // the drawing whose text box is being read
+
+	inRun      bool // whether the parser is in an <r> element
+	fieldStart int  // the value of size at the start of the latest field, such as a page number
+	runsOn     bool // whether a tracked change deletes the end of the current paragraph
 
 	lists *numbering // the document's numbered and bulleted lists
 	item  listItem   // the list and level of the current paragraph
@@ -72,6 +77,18 @@ type wordCell struct {
 // change, or a duplicate of text that appears elsewhere.
 var skippedElements = []string{"fallback", "movefrom", "pprchange", "rprchange", "tcprchange", "trprchange"}
 
+// knownElements lists the Word XML elements that are read, that only wrap others, or that show nothing of a cell's
+// value. formattingElements lists those that describe how text looks. Any other element is marked as [unread].
+var (
+	knownElements = strings.Fields(`document body tbl tr tc p r t br cr tab ptab nobreakhyphen softhyphen
+		ins del moveto movefrom deltext instrtext delinstrtext fldsimple hyperlink smarttag customxml sdt sdtcontent
+		alternatecontent choice fallback dir bdo prooferr lastrenderedpagebreak permstart permend bookmarkstart
+		bookmarkend commentrangestart commentrangeend commentreference footnotereference endnotereference
+		movefromrangestart movefromrangeend movetorangestart movetorangeend`)
+	formattingElements = strings.Fields(`ppr rpr tblpr tblprex tblgrid trpr tcpr sectpr sdtpr sdtendpr smarttagpr
+		customxmlpr fldchar background`)
+)
+
 // visit handles one XML token of a Word document's body. It collects the visible text, and writes each finished
 // paragraph or table to w.book. In Word's XML, <p> is a paragraph and <t> holds text.
 func (w *wordReader) visit(token *markup) error {
@@ -81,39 +98,104 @@ func (w *wordReader) visit(token *markup) error {
 		return ErrLarge
 	}
 
-	switch {
-	case w.skipped != "":
-		w.skip(token)
-	case token.isText():
-		// Ignore text outside <t>, such as a tracked deletion or a field code, because it is not visible text.
-		if w.inside {
-			n, _ := w.text.WriteString(w.run.apply(string(token.Text())))
-			w.size += n
+	if w.skipped != 0 {
+		if token.depth < w.skipped {
+			w.skipped = 0
 		}
+		return nil
+	}
+
+	switch {
 	case token.opens("t"), token.closes("t"):
 		w.inside = token.opens("t") && !token.empty
-	case token.opens("br"), token.opens("cr"), token.opens("tab"): // each separates words
+	case w.visitUnknown(token):
+	case token.isText():
+		// Ignore text outside <t>, such as a field code, because it is not visible text.
+		if w.inside {
+			w.write(w.run.apply(string(token.Text())))
+		}
+	case token.opens("br"), token.opens("cr"):
+		w.text.WriteByte('\n')
+	case token.opens("tab"), token.opens("ptab"):
 		w.text.WriteByte(' ')
 	case token.opens("nobreakhyphen"): // Word stores this hyphen as an element, not as a character
 		w.text.WriteString(w.run.apply("-"))
 	case token.closes("p"), token.opens("p") && token.empty:
-		if w.depth > 0 { // join the paragraphs of a table cell with spaces
-			w.text.WriteByte(' ')
-			return nil
-		}
-		w.line++
-		return w.book.put(w.line, 0, w.take())
+		return w.endParagraph()
 	case token.closes("body"):
 		w.whole = w.depth == 0 // a table that is still open has rows that were never written
-	case !token.empty && slices.ContainsFunc(skippedElements, token.opens):
-		w.skipped = string(token.name)
-		w.nested = 1
+	case !token.empty && slices.ContainsFunc(skippedElements, token.opens),
+		!token.empty && token.opens("del") && w.formatting == 0:
+		w.skipped = token.depth
 	default:
 		w.visitFont(token)
 		w.visitList(token)
 		return w.visitTable(token)
 	}
 	return nil
+}
+
+func (w *wordReader) write(text string) {
+	w.text.WriteString(text)
+	w.size += len(text)
+}
+
+// endParagraph ends a line of the current cell. Outside a table, it writes the paragraph to w.book as a row.
+func (w *wordReader) endParagraph() error {
+	if w.depth == 0 {
+		w.line++
+		return w.book.put(w.line, 0, w.take())
+	}
+	if !w.runsOn {
+		w.text.WriteByte('\n')
+	}
+	return nil
+}
+
+// visitUnknown writes an [unread] mark for each visible element that the reader does not understand, with the text
+// inside it. It reports whether token belongs to such an element.
+func (w *wordReader) visitUnknown(token *markup) bool {
+	if token.depth < w.formatting {
+		w.formatting = 0
+	}
+	name := string(token.name)
+	isVisible := !w.inRun || (!w.run.isStruck && !w.run.isHidden) // an equation stands between the runs
+
+	switch {
+	case token.depth < w.unknown:
+		w.unknown = 0
+		w.write(unreadEnd)
+	case w.unknown != 0:
+		if token.isText() && w.inside {
+			w.write(" " + string(token.Text()))
+		}
+	case name == "txbxcontent" && !token.isText() && !token.empty: // check its text, but not the drawing around it
+		w.frame, w.formatting = w.formatting, w.frame
+	case !token.opens(name), w.formatting != 0:
+		return false
+	case name == "fldchar" && token.attr("fldchartype") == "end" && w.size == w.fieldStart && isVisible,
+		name == "fldsimple" && token.empty:
+		w.write(unread("FIELD")) // Word draws a field that has no saved text, such as the fraction EQ \f(1,2)
+	// Outside a table, a drawing is a seal, a line under a heading, or a frame whose text is read.
+	case slices.Contains(formattingElements, name), w.depth == 0 && (name == "drawing" || name == "pict"):
+		if token.attr("fldchartype") == "begin" {
+			w.fieldStart = w.size
+		}
+		if !token.empty {
+			w.formatting = token.depth
+		}
+		return false
+	case slices.Contains(knownElements, name), token.empty && !isVisible:
+		return false
+	case !isVisible:
+		w.skipped = token.depth
+	case token.empty:
+		w.write(unread(strings.ToUpper(name)))
+	default:
+		w.unknown = token.depth
+		w.write(unreadStart + strings.ToUpper(name))
+	}
+	return true
 }
 
 // visitFont keeps w.run up to date. A run (<r>) is a piece of text in one font. It starts with the font of its
@@ -124,7 +206,9 @@ func (w *wordReader) visitFont(token *markup) {
 	case token.opens("p"), token.opens("pstyle"):
 		w.paragraph = w.styles[token.attr("val")]
 	case token.opens("r"):
-		w.run = w.paragraph
+		w.run, w.inRun = w.paragraph, true
+	case token.closes("r"):
+		w.inRun = false
 	case token.opens("rstyle"), token.opens("basedon"):
 		w.run = cmp.Or(w.styles[token.attr("val")], w.run)
 	case token.opens("strike"):
@@ -135,6 +219,9 @@ func (w *wordReader) visitFont(token *markup) {
 		w.run.isHidden = isOn()
 	case token.opens("vertalign"):
 		w.run.isRaised = token.attr("val") == "superscript"
+		w.run.isLowered = token.attr("val") == "subscript"
+	case token.opens("position"): // in half points; converters of PDF files move ordinary text by up to a point
+		w.run.isShifted = !slices.Contains([]string{"-2", "-1", "0", "1", "2"}, token.attr("val"))
 	}
 }
 
@@ -158,6 +245,8 @@ func (w *wordReader) styleVisitor() func(*markup) error {
 // the number to w.text, ahead of the paragraph's text.
 func (w *wordReader) visitList(token *markup) {
 	switch {
+	case token.opens("p"):
+		w.runsOn = false
 	case token.opens("ppr"):
 		w.item = listItem{}
 	case token.opens("pstyle"): // the style comes first, so the paragraph's own list and level override it
@@ -168,24 +257,10 @@ func (w *wordReader) visitList(token *markup) {
 		w.item.level = levelOf(token, "val")
 	case token.opens("del"): // in the properties, <del> means that a tracked change deletes the paragraph
 		w.item = listItem{}
+		w.runsOn = true
 	case token.closes("ppr") && !w.deleted:
 		if number := w.lists.next(w.item); number != "" {
-			n, _ := w.text.WriteString(number + " ")
-			w.size += n
-		}
-	}
-}
-
-// skip handles a token inside an XML element whose content is being ignored. The element's name is w.skipped. At the
-// matching end tag, skip clears w.skipped so that normal parsing resumes.
-func (w *wordReader) skip(token *markup) {
-	switch {
-	case token.opens(w.skipped) && !token.empty:
-		w.nested++
-	case token.closes(w.skipped):
-		w.nested--
-		if w.nested == 0 {
-			w.skipped = ""
+			w.write(number + " ")
 		}
 	}
 }
@@ -199,6 +274,9 @@ func (w *wordReader) visitTable(token *markup) error {
 		w.depth++
 		// A sheet cannot nest tables, so write the outer table's rows so far before the inner table starts.
 		if w.depth > 1 {
+			if len(w.row) > 0 { // the rest of the cell will be in other rows
+				w.write(unread("TABLE"))
+			}
 			w.endCell()
 			w.endRow()
 		}

@@ -68,7 +68,7 @@ func TestExcel97TextOmitsStruckTextAndFootnoteMarks(t *testing.T) {
 	stream := slices.Concat(
 		record(recBegin),
 		record(recFont, 0, 0, 0, 0, 0), record(recFont, 0, 8, 0, 0, 0), record(recFont, 0, 0, 0, 0, 1),
-		record(recFormat, plain), record(recFormat, struck),
+		record(recFormat, plain, 0), record(recFormat, struck, 0),
 		[]byte{recTexts, 0, byte(len(shared)), 0}, shared,
 		record(recShared, 0, 0, struck, 0, 0),
 		record(recRK, 0, 1, struck, 8<<2|2, 0), record(recRK, 0, 2, plain, 9<<2|2, 0),

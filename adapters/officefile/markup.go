@@ -16,6 +16,7 @@ type markup struct {
 	kind  html.TokenType
 	name  []byte
 	empty bool // whether the tag is self-closing, like <name/>, and so has no end tag
+	depth int  // the number of elements that are open after the token
 	attrs []attribute
 }
 
@@ -36,7 +37,7 @@ func walk(r io.Reader, visit func(*markup) error) error {
 	m := &markup{Tokenizer: html.NewTokenizer(r)}
 	m.SetMaxBuf(maxToken)
 	m.AllowCDATA(true)
-	for depth := 0; depth <= maxDepth; {
+	for m.depth <= maxDepth {
 		m.kind = m.Next()
 		switch m.kind {
 		case html.ErrorToken:
@@ -46,10 +47,10 @@ func walk(r io.Reader, visit func(*markup) error) error {
 			// A read has failed, as on a corrupt part of an archive, or one token is longer than maxToken.
 			return ErrDamaged
 		case html.StartTagToken:
-			depth++
+			m.depth++
 			m.readTag()
 		case html.EndTagToken:
-			depth = max(depth-1, 0)
+			m.depth = max(m.depth-1, 0)
 			m.readTag()
 		case html.SelfClosingTagToken:
 			m.readTag()

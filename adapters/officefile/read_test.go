@@ -150,7 +150,7 @@ func TestHiddenRowsAreMarked(t *testing.T) {
 	}
 }
 
-// The workbook is in the format of Excel 97. It has a cover, dates as numbers, a unit that is merged over three rows,
+// The workbook is in the format of Excel 97. It has a cover, dates, a unit that is merged over three rows,
 // and more texts than one record holds.
 func TestReadParsesExcel97Workbook(t *testing.T) {
 	text := describe(string(binaryWorkbook(t)))
@@ -161,7 +161,7 @@ func TestReadParsesExcel97Workbook(t *testing.T) {
 	lines := strings.Split(text, "\n")
 	last := lines[slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, "261201-0149") })]
 	for _, want := range []string{
-		"Tổ Thẩm định số 147, nơi có tên dài để chuỗi tràn sang bản ghi sau", "Nguyễn Văn 149", "46373.6875",
+		"Tổ Thẩm định số 147, nơi có tên dài để chuỗi tràn sang bản ghi sau", "Nguyễn Văn 149", "2026-12-17 16:30:00",
 	} {
 		if !strings.Contains(last, want) {
 			t.Errorf("the last row lacks %q: %s", want, last)

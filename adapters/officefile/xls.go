@@ -2,6 +2,7 @@ package officefile
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"io"
 	"math"
@@ -40,7 +41,7 @@ func readWorkbookStream(stream io.Reader) (*Book, error) {
 		return nil, ErrDamaged
 	}
 
-	w := &workbook{book: &Book{}, sheets: map[int]Sheet{}}
+	w := &workbook{book: &Book{}, sheets: map[int]Sheet{}, numbers: newNumberFormats()}
 	if err := w.read(records.Bytes()); err != nil {
 		return nil, err
 	}
@@ -51,6 +52,7 @@ func readWorkbookStream(stream io.Reader) (*Book, error) {
 const (
 	recFormula  = 0x0006
 	recEnd      = 0x000A
+	recDateMode = 0x0022
 	recPassword = 0x002F
 	recFont     = 0x0031
 	recContinue = 0x003C
@@ -63,9 +65,11 @@ const (
 	recShared   = 0x00FD
 	recNumber   = 0x0203
 	recLabel    = 0x0204
+	recBoolErr  = 0x0205
 	recString   = 0x0207
 	recRow      = 0x0208
 	recRK       = 0x027E
+	recCode     = 0x041E
 	recBegin    = 0x0809
 )
 
@@ -75,13 +79,18 @@ type workbook struct {
 	sheets  map[int]Sheet // name and visibility of each sheet, keyed by its offset in the stream
 	shared  []richText
 	fonts   []font
-	formats []int // for each cell format, its index in fonts
-	font    font  // of the latest cell
-	depth   int   // number of open substreams; a chart's substream is nested in its sheet's
+	formats []cellFormat
+	numbers *numberFormats
+	font    font // of the latest cell
+	number  int  // the ID of the latest cell's number format
+	depth   int  // number of open substreams; a chart's substream is nested in its sheet's
 	// line and column locate the latest cell. They are kept because a formula's text result follows in a separate
 	// record.
 	line, column int
 }
+
+// cellFormat holds an index in workbook.fonts and the ID of a number format.
+type cellFormat struct{ font, number int }
 
 // read parses all the records of an .xls workbook into w.book. The file groups its records in sections called
 // substreams, each of which runs from a recBegin record to a recEnd record. The first substream describes the whole
@@ -187,12 +196,17 @@ func (w *workbook) readRecord(id int, record *recordReader) error {
 		record.skip(2) // the height
 		isStruck := record.u16()&8 != 0
 		record.skip(4) // the colour and the weight
-		w.fonts = append(w.fonts, font{isStruck: isStruck, isRaised: record.u16() == 1})
+		script := record.u16()
+		w.fonts = append(w.fonts, font{isStruck: isStruck, isRaised: script == 1, isLowered: script == 2})
 		if len(w.fonts) == 4 { // the format never uses the index 4
 			w.fonts = append(w.fonts, font{})
 		}
 	case recFormat:
-		w.formats = append(w.formats, record.u16())
+		w.formats = append(w.formats, cellFormat{font: record.u16(), number: record.u16()})
+	case recCode:
+		w.numbers.define(record.u16(), string(utf16.Decode(record.text().units)))
+	case recDateMode:
+		w.numbers.is1904 = record.u16() == 1
 	case recRow:
 		line := record.u16() + 1
 		record.skip(10) // to the row's flags
@@ -209,7 +223,7 @@ func (w *workbook) readRecord(id int, record *recordReader) error {
 		}
 	case recMerged:
 		w.readMerged(record)
-	case recShared, recLabel, recRich, recNumber, recRK, recRKs, recFormula:
+	case recShared, recLabel, recRich, recNumber, recRK, recRKs, recBoolErr, recFormula:
 		w.line = record.u16() + 1
 		w.column = record.u16()
 		return w.readCell(id, record)
@@ -258,7 +272,7 @@ func (w *workbook) readCell(id int, record *recordReader) error {
 	if id == recRKs {
 		for column := w.column; record.left() >= formatSize+4; column++ {
 			w.readFormat(record)
-			if err := w.book.put(w.line, column, w.font.apply(formatRK(record.u32()))); err != nil {
+			if err := w.book.put(w.line, column, w.shownNumber(decodeRK(record.u32()))); err != nil {
 				return err
 			}
 		}
@@ -277,14 +291,20 @@ func (w *workbook) readCell(id int, record *recordReader) error {
 	case recLabel, recRich:
 		text = w.shown(record.text())
 	case recNumber:
-		text = w.font.apply(formatNumber(record.f64()))
+		text = w.shownNumber(record.f64())
 	case recRK:
-		text = w.font.apply(formatRK(record.u32()))
+		text = w.shownNumber(decodeRK(record.u32()))
+	case recBoolErr:
+		text = w.shownCode(record.u8(), record.u8() == 1)
 	case recFormula:
-		// 0xFFFF in the top 16 bits means that the formula's result is not a number. A text result follows in a
-		// recString record. A boolean or error result leaves the cell empty.
-		if value := record.f64(); math.Float64bits(value)>>48 != 0xFFFF {
-			text = w.font.apply(formatNumber(value))
+		// 0xFFFF in the top 16 bits means that the formula's result is not a number. The lowest byte then gives its
+		// kind: 1 for a boolean, and 2 for an error. A text result follows in a recString record.
+		value := record.f64()
+		switch bits := math.Float64bits(value); {
+		case bits>>48 != 0xFFFF:
+			text = w.shownNumber(value)
+		case byte(bits) == 1, byte(bits) == 2:
+			text = w.shownCode(int(byte(bits>>16)), byte(bits) == 2)
 		}
 	}
 
@@ -294,11 +314,11 @@ func (w *workbook) readCell(id int, record *recordReader) error {
 	return w.book.put(w.line, w.column, text)
 }
 
-// readFormat reads the index of a cell's format, and sets w.font to that format's font.
+// readFormat reads the index of a cell's format, and sets w.font and w.number from that format.
 func (w *workbook) readFormat(record *recordReader) {
-	w.font = font{}
+	w.font, w.number = font{}, 0
 	if index := record.u16(); index < len(w.formats) {
-		w.font = w.fontAt(w.formats[index])
+		w.font, w.number = w.fontAt(w.formats[index].font), w.formats[index].number
 	}
 }
 
@@ -327,15 +347,30 @@ func (w *workbook) shown(text richText) string {
 			current, start = w.fontAt(int(run.font)), end
 		}
 	}
-	return shown.String() + current.apply(string(utf16.Decode(text.units[start:])))
+	return w.numbers.text(shown.String()+current.apply(string(utf16.Decode(text.units[start:]))), w.number)
 }
+
+func (w *workbook) shownNumber(v float64) string {
+	return w.font.apply(w.numbers.number(formatNumber(v), w.number))
+}
+
+// shownCode returns the text of a boolean or an error, given its code.
+func (w *workbook) shownCode(code int, isError bool) string {
+	if !isError {
+		return w.font.apply(formatBool(code != 0))
+	}
+	names := map[int]string{0: "#NULL!", 7: "#DIV/0!", 15: "#VALUE!", 23: "#REF!", 29: "#NAME?", 36: "#NUM!"}
+	return w.font.apply(unread(cmp.Or(names[code], "#N/A")))
+}
+
+func formatBool(b bool) string { return strings.ToUpper(strconv.FormatBool(b)) }
 
 func formatNumber(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
 
-// formatRK returns the decimal text of an RK value, the 32-bit number encoding of .xls files. If bit 1 is set, the top
+// decodeRK returns the number in an RK value, the 32-bit number encoding of .xls files. If bit 1 is set, the top
 // 30 bits are a signed integer. Otherwise they are the top bits of a float64. If bit 0 is set, the number is then
 // divided by 100.
-func formatRK(n int) string {
+func decodeRK(n int) float64 {
 	v := math.Float64frombits(uint64(n&^3) << 32)
 	if n&2 != 0 {
 		v = float64(int32(uint32(n)) >> 2)
@@ -343,7 +378,7 @@ func formatRK(n int) string {
 	if n&1 != 0 {
 		v /= 100
 	}
-	return formatNumber(v)
+	return v
 }
 
 // recordReader reads values in sequence from the data of one .xls record. The file splits a long record into pieces, so

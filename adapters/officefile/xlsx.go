@@ -4,10 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
-	"regexp"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/xuri/excelize/v2"
 
@@ -31,7 +28,8 @@ func readXLSX(content []byte) (book *Book, err error) {
 		return nil, err
 	}
 
-	reader := &xlsxReader{File: file, book: &Book{}, styles: map[int]*excelize.Style{}}
+	reader := &xlsxReader{File: file, book: &Book{}, fonts: map[int]*excelize.Font{}}
+	reader.readFormats()
 	for _, reader.sheet = range file.GetSheetList() {
 		if err := reader.readSheet(); err != nil {
 			return nil, err
@@ -42,10 +40,23 @@ func readXLSX(content []byte) (book *Book, err error) {
 
 // xlsxReader copies the sheets of a workbook into a [Book].
 type xlsxReader struct {
-	File   *excelize.File
-	book   *Book
-	sheet  string                  // the name of the sheet being read
-	styles map[int]*excelize.Style // by index, because excelize builds a style anew for each call
+	File    *excelize.File
+	book    *Book
+	sheet   string                 // the name of the sheet being read
+	fonts   map[int]*excelize.Font // by the style's index, because excelize builds a style anew for each call
+	formats *numberFormats
+}
+
+// readFormats sets x.formats. It does not use GetStyle, which ignores a workbook's own code for a built-in format.
+func (x *xlsxReader) readFormats() {
+	properties, _ := x.File.GetWorkbookProps() // cannot fail once the workbook is open
+	x.formats = newNumberFormats()
+	x.formats.is1904 = *cmp.Or(properties.Date1904, new(false))
+	if defined := x.File.Styles.NumFmts; defined != nil {
+		for _, format := range defined.NumFmt {
+			x.formats.define(format.NumFmtID, format.FormatCode)
+		}
+	}
 }
 
 func (x *xlsxReader) readSheet() error {
@@ -114,14 +125,22 @@ func (x *xlsxReader) textOf(cell, value string) (string, error) {
 	index, styleErr := x.File.GetCellStyle(x.sheet, cell)
 	kind, typeErr := x.File.GetCellType(x.sheet, cell)
 	runs, runsErr := x.File.GetCellRichText(x.sheet, cell)
-	if x.styles[index] == nil {
+	if x.fonts[index] == nil {
 		style, _ := x.File.GetStyle(index) // nil if the workbook has no such style
-		x.styles[index] = cmp.Or(style, &excelize.Style{})
+		x.fonts[index] = cmp.Or(cmp.Or(style, &excelize.Style{}).Font, &excelize.Font{})
 	}
-	style := x.styles[index]
+	format := 0
+	if styles := x.File.Styles.CellXfs; styles != nil && index >= 0 && index < len(styles.Xf) {
+		format = *cmp.Or(styles.Xf[index].NumFmtID, new(0))
+	}
 
-	if kind == excelize.CellTypeUnset || kind == excelize.CellTypeNumber {
-		value = x.formatNumber(value, style)
+	switch kind {
+	case excelize.CellTypeUnset, excelize.CellTypeNumber:
+		value, format = x.formats.number(value, format), 0
+	case excelize.CellTypeBool:
+		value = formatBool(value != "0")
+	case excelize.CellTypeError:
+		value = unread(value)
 	}
 	if len(runs) == 0 || (len(runs) == 1 && runs[0].Font == nil) {
 		runs = []excelize.RichTextRun{{Text: value}}
@@ -129,32 +148,9 @@ func (x *xlsxReader) textOf(cell, value string) (string, error) {
 
 	var text strings.Builder
 	for _, run := range runs {
-		own := cmp.Or(run.Font, style.Font, &excelize.Font{})
-		text.WriteString(font{isStruck: own.Strike, isRaised: own.VertAlign == "superscript"}.apply(run.Text))
+		own := cmp.Or(run.Font, x.fonts[index])
+		isRaised, isLowered := own.VertAlign == "superscript", own.VertAlign == "subscript"
+		text.WriteString(font{isStruck: own.Strike, isRaised: isRaised, isLowered: isLowered}.apply(run.Text))
 	}
-	return strings.ReplaceAll(text.String(), "_x000D_", ""), cmp.Or(styleErr, typeErr, runsErr)
-}
-
-// dateFormat matches a number format that shows a day and a month, such as dd/mm/yyyy.
-var dateFormat = regexp.MustCompile(`(?i)d\W*m|m\W*d`)
-
-// formatNumber returns the raw value of a numeric cell as text. A date becomes "2026-03-02 08:05:00", and a code keeps
-// the leading zeros that its format shows. Other formats are ignored, because they would round the number.
-func (x *xlsxReader) formatNumber(value string, style *excelize.Style) string {
-	format := *cmp.Or(style.CustomNumFmt, new(""))
-	if strings.Trim(format, "0") == "" && len(value) < len(format) && strings.Trim(value, "0123456789") == "" {
-		return format[len(value):] + value
-	}
-
-	isBuiltInDate := (style.NumFmt >= 14 && style.NumFmt <= 17) || style.NumFmt == 22
-	if !isBuiltInDate && !dateFormat.MatchString(format) {
-		return value
-	}
-	serial, parseErr := strconv.ParseFloat(value, 64)
-	properties, _ := x.File.GetWorkbookProps() // cannot fail once the workbook is open
-	date, err := excelize.ExcelDateToTime(serial, *cmp.Or(properties.Date1904, new(false)))
-	if parseErr != nil || err != nil {
-		return value
-	}
-	return date.Round(time.Second).Format(time.DateTime)
+	return x.formats.text(strings.ReplaceAll(text.String(), "_x000D_", ""), format), cmp.Or(styleErr, typeErr, runsErr)
 }

@@ -145,6 +145,9 @@ func (l *logAnalyse) run(cmd *cobra.Command, _ []string) (err error) {
 			fmt.Fprintln(l.Err, l.Tr("Warning: “%s” and “%s” are counted as two units. If they are one, correct the log, or join them under values in a mapping file.", units.Alike[0], units.Alike[1]))
 		}
 	}
+	for _, sheet := range page.UnreadSheets {
+		fmt.Fprintln(l.Err, l.Tr("Warning: the sheet %q was not read. If it has events too, put the rows of all sheets into one.", sheet))
+	}
 	for _, column := range page.UnusedTimes {
 		fmt.Fprintln(l.Err, l.Tr("Warning: the column %q contains timestamps but was not used. If each row has a start time and an end time, name their columns with --start-column and --time-column.", column))
 	}

@@ -167,9 +167,11 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 		FileOrder: opts.FileOrder,
 		Assumed:   opts.Local,
 	}
-	// List the unused columns of timestamps, because the user may want to name one of them as the start column.
-	if file, isCSV := log.(*csvReader); isCSV && opts.Start == "" {
-		page.UnusedTimes = file.unusedTimes()
+	if file, isCSV := log.(*csvReader); isCSV {
+		page.UnreadSheets = file.unread
+		if opts.Start == "" { // the user may want to name an unused column of timestamps as the start column
+			page.UnusedTimes = file.unusedTimes()
+		}
 	}
 	return page, nil
 }

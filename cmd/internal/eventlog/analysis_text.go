@@ -23,6 +23,8 @@ type AnalysisPage struct {
 	// UnusedTimes lists the CSV columns that contain only timestamps but were not used. One of them may say when each
 	// activity began. The list is empty if the user has already named such a column.
 	UnusedTimes []string `json:"-"`
+	// UnreadSheets lists the sheets of a workbook that have content but were not analysed.
+	UnreadSheets []string `json:"-"`
 }
 
 // figuresPrinter builds the text of an [AnalysisPage] in one language.

@@ -30,6 +30,7 @@ type csvReader struct {
 	timeKey    string   // the name of the column that holds each event's time
 	caseColumn int      // the index of the column that holds the case ID
 	unused     []unusedColumn
+	unread     []string // the names of a workbook's other sheets that are not empty
 	trace      Trace
 	attrs      []Attribute
 }
@@ -124,6 +125,9 @@ func (s *csvReader) addRecord(record []string) error {
 	if len(record) < len(s.columns) || slices.ContainsFunc(record[len(s.columns):], isFilled) {
 		return newError("the number of cells differs from the header").at(s.line, 1)
 	}
+	if err := s.checkCells(record); err != nil {
+		return err
+	}
 	s.inspectUnused(record)
 
 	// The estimated memory that a cell, a row and a case need in addition to their text, in bytes.
@@ -143,8 +147,19 @@ func (s *csvReader) addRecord(record []string) error {
 	return nil
 }
 
+// checkCells returns an error if the case ID or a kept cell of record could not be read reliably.
+func (s *csvReader) checkCells(record []string) error {
+	for column, cell := range record {
+		err := officefile.CheckCells(cell)
+		if err != nil && (column == s.caseColumn || slices.Contains(s.keyColumns, column)) {
+			return logError(err).at(s.line, column+1)
+		}
+	}
+	return nil
+}
+
 // rows yields the cells of each row of the file, and keeps s.line up to date. In a workbook, it reads the first sheet
-// that has the column of case IDs.
+// that has the column of case IDs, and lists the others in s.unread.
 func (s *csvReader) rows(yield func([]string, error) bool) {
 	if head, _ := s.in.Peek(len(zipMagic)); string(head) == zipMagic { // a later read returns any error
 		s.workbookRows(yield)
@@ -180,7 +195,14 @@ func (s *csvReader) workbookRows(yield func([]string, error) bool) {
 	hasHeader := func(sheet officefile.Sheet) bool {
 		return !sheet.IsHidden && slices.ContainsFunc(sheet.Rows, func(r officefile.Row) bool { return s.isHeader(r.Cells) })
 	}
-	for _, row := range book.Sheets[max(slices.IndexFunc(book.Sheets, hasHeader), 0)].Rows {
+	chosen := max(slices.IndexFunc(book.Sheets, hasHeader), 0)
+	for i, sheet := range book.Sheets {
+		if i != chosen && len(sheet.Rows) > 0 {
+			s.unread = append(s.unread, sheet.Name)
+		}
+	}
+
+	for _, row := range book.Sheets[chosen].Rows {
 		s.line = row.Line
 		missing := make([]string, max(len(s.columns)-len(row.Cells), 0)) // a sheet does not store empty cells
 		if !yield(append(row.Cells, missing...), nil) {

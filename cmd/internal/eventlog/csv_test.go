@@ -285,3 +285,27 @@ func TestLogInUnsupportedFormOrEncodingIsRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestAnalysisNamesUnreadSheetsAndRefusesErrorValues(t *testing.T) {
+	analyse := func(firstCase string) (AnalysisPage, error) {
+		book := excelize.NewFile()
+		for sheet, id := range map[string]string{"Sheet1": firstCase, "April": "HS-2"} {
+			_, _ = book.NewSheet(sheet) // a failure shows in the result
+			_ = book.SetSheetRow(sheet, "A1", &[]any{csvCase, "concept:name", csvInstant})
+			_ = book.SetSheetRow(sheet, "A2", &[]any{id, "Receive", "2026-03-02 08:05"})
+		}
+		_, _ = book.NewSheet("Empty")
+		content, _ := book.WriteToBuffer()
+		request := AnalysisRequest{}
+		request.Calendar, _ = procedures.Calendar("weekdays")
+		return request.Analyse(content)
+	}
+
+	if page, err := analyse("HS-1"); err != nil || !cmp.Equal(page.UnreadSheets, []string{"April"}) {
+		t.Errorf("the unread sheets are %q (%v), want only April", page.UnreadSheets, err)
+	}
+	_, err := analyse("#REF!")
+	if err == nil || !strings.Contains(err.Error(), "line 2, column 1: a cell shows the error") {
+		t.Errorf("a case named #REF! gives %v", err)
+	}
+}
