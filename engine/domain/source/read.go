@@ -39,7 +39,7 @@ var (
 	wantTrigger   = i18n.T("a time limit, or one of “every 7 days”, “expiry”, “expiry of TIMER”, “all children”, “any child”, “supplied” and “failure”").String()
 	wantWarning   = i18n.T("“50%”, “3 days before”, “1 day after” or “every 3 days after”").String()
 	wantReason    = i18n.T("a limit such as “5 working days”, or a reason for having none, in both languages").String()
-	wantDate      = i18n.T("a date in quotes, such as \"2026-12-24\"").String()
+	wantDate      = i18n.T("a date such as 2026-12-24").String()
 	wantDays      = i18n.T("days of the week, such as mon-fri or sat").String()
 	wantHours     = i18n.T("a session in quotes, such as \"07:30-11:30\"").String()
 	wantSeason    = i18n.T("a season in quotes, such as \"04-16..10-15\"").String()
