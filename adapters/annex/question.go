@@ -60,10 +60,11 @@ type question struct {
 }
 
 // unreadQuestion asks the user to correct the cell that [officefile.CheckCells] has rejected with err. Neither checking
-// the row nor Options.Accept answers the question, because the importer has no guess to confirm.
-func unreadQuestion(err error) question {
+// the row nor Options.Accept answers the question, because the importer has no guess to confirm. No two rows share
+// the question, because cells that look alike, such as two "#REF!", may hide different values.
+func unreadQuestion(err error, rowIndex int) question {
 	text := i18n.T("The row is held back until it is corrected, in the file or in the worksheet: %v.", i18n.ErrorText(err))
-	return question{code: QuestionRow, words: text.EN, text: text}
+	return question{code: QuestionRow, words: "unread " + strconv.Itoa(rowIndex), text: text}
 }
 
 // unreadQuestions returns a question for each row of the table that has an unreadable cell in an imported column.
@@ -76,7 +77,7 @@ func (t *table) unreadQuestions() (questions []question) {
 			}
 		}
 		if err := officefile.CheckCells(cells...); err != nil && (e.Kind != KindNote || !e.IsChecked) {
-			found := unreadQuestion(err)
+			found := unreadQuestion(err, e.index)
 			found.row = e
 			if officefile.CheckCells(e.time()) != nil {
 				found.code = QuestionTime

@@ -220,6 +220,9 @@ func (b *sheetBuilder) askAboutLimit(r *sheetRow) {
 		list = b.open
 	}
 	subject := strings.ToLower(r.limit.printed + "\n" + r.limit.answer)
+	if officefile.CheckCells(r.limit.printed) != nil { // two cells that show "#REF!" may hide different limits
+		subject = strconv.Itoa(r.index)
+	}
 	b.ask(list, r, question{code: QuestionTime, words: subject, text: r.limit.question, answer: r.limit.answer})
 }
 

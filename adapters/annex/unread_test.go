@@ -1,6 +1,7 @@
 package annex
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -61,5 +62,21 @@ func TestEachParagraphOfWordCellIsOneDocument(t *testing.T) {
 	for _, end := range []string{"</w:t></w:r></w:p><w:p><w:r><w:t>", "</w:t><w:br/><w:t>"} {
 		list := wordTable(t, start+strings.ReplaceAll(documents, "\n", end))
 		wantParts(t, allTexts(readList(t, list, inEconomy)), strings.ReplaceAll(string(want), `"`, ""))
+	}
+}
+
+func TestRowsWithUnreadableLimitsShareNoQuestion(t *testing.T) {
+	list := readList(t, "Mã TTHC;Tên thủ tục;Thời hạn\n1.900004;Đào giếng;#REF!\n1.900005;Lấp giếng;#REF!", inEconomy)
+	steps := strings.NewReplacer("0,5", halfInWord, "2,5", "2 "+halfInWord).Replace(plain)
+	table, err := Read(t.Context(), []byte(wordTable(t, steps)), Options{Lang: i18n.EN})
+	must(t, err)
+
+	for _, question := range slices.Concat(list.Questions, table.Questions) {
+		if question.Code == QuestionTime && len(question.Rows) != 1 {
+			t.Errorf("one answer would go into the lines %v: %s", question.Lines, question.Text)
+		}
+	}
+	if len(list.Questions) != 2 {
+		t.Errorf("the list has the questions %+v, want one for each row", list.Questions)
 	}
 }
