@@ -9,6 +9,8 @@ import (
 
 	"github.com/xuri/excelize/v2"
 	"github.com/xuri/nfp"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // numberFormats applies the number formats of an .xlsx or .xls workbook to its cells.
@@ -76,6 +78,7 @@ func (f *numberFormats) define(id int, code string) {
 func parseSection(tokens []nfp.Token, index int) (s formatSection) {
 	harmless := [...]string{" ", " -()", " -", " "}[index] // signs, and the dash that accountants write for zero
 	var digits string                                      // the placeholders and separators, such as "#,##0.00"
+	var added string                                       // the text beside the value
 	for _, token := range tokens {
 		switch token.TType {
 		case nfp.TokenTypeDateTimes:
@@ -85,9 +88,11 @@ func parseSection(tokens []nfp.Token, index int) (s formatSection) {
 			nfp.TokenTypeTextPlaceHolder, nfp.TokenTypeExponential, nfp.TokenTypeFraction:
 			digits += token.TValue
 		case nfp.TokenTypeLiteral, nfp.TokenTypeRepeatsChar: // the parser puts an empty literal before a quoted digit
-			s.isUnclear = s.isUnclear || token.TValue == "" || strings.Trim(token.TValue, harmless) != ""
-		case nfp.TokenTypeCurrencyLanguage: // [$-42A] names only a language
-			s.isUnclear = s.isUnclear || !strings.HasPrefix(token.TValue, "[$-")
+			s.isUnclear = s.isUnclear || token.TValue == ""
+			added += strings.Trim(token.TValue, harmless)
+		case nfp.TokenTypeCurrencyLanguage: // [$-42A] names only a language, and [$₫-42A] also a currency
+			currency, _, _ := strings.Cut(strings.TrimPrefix(strings.Trim(token.TValue, "[]"), "$"), "-")
+			added += currency
 		case nfp.TokenTypeColor, nfp.TokenTypeAlignment, nfp.TokenTypeDenominator:
 		default:
 			s.isUnclear = true
@@ -102,7 +107,9 @@ func parseSection(tokens []nfp.Token, index int) (s formatSection) {
 
 	isScaled := strings.HasSuffix(whole, ",") || strings.HasSuffix(decimals, ",")
 	isHidden := digits == "" && index != zeroSection
-	s.isUnclear = s.isUnclear || s.isDate || isScaled || isHidden
+	amount, isAmount := i18n.ParseAmount("1"+added, i18n.VI) // an amount is in đồng anyway, so that unit adds nothing
+	addsText := !isAmount || amount != "1" || strings.ContainsAny(added, ".,")
+	s.isUnclear = s.isUnclear || s.isDate || isScaled || isHidden || addsText
 	s.minDecimals, s.maxDecimals = strings.LastIndex(decimals, "0")+1, len(decimals)
 	if strings.HasPrefix(digits, "0") && strings.Trim(digits, "0#") == "" {
 		s.width = len(digits)

@@ -46,10 +46,12 @@ func TestNumberIsReadAsStoredUnlessItsFormatMayMislead(t *testing.T) {
 		{0.375, "h:mm", "09:00:00"},
 		{true, "General", "TRUE"},
 		{"Không", `0" đồng"`, "Không"},
+		{20000, `#,##0" đồng"`, "20000"},
+		{20000, "#,##0 [$₫-42A]", "20000"},
 
 		{20000, `#,##0\ "VND/m2"`, held},
 		{20000, "#,##0 VND", held},
-		{20000, "#,##0 [$₫-42A]", held},
+		{20000, "#,##0 [$$-409]", held},
 		{50, `0" nghìn đồng"`, held},
 		{50, `General" nghìn"`, held},
 		{50, `0".000"`, held},
