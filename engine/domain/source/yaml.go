@@ -284,7 +284,8 @@ func (r *reader) reportSyntax(err error) {
 	// The parser takes a no-break space for a letter, and so fails in ways that say nothing about it.
 	for i, line := range r.lines {
 		if start := noBreakInSyntax.FindString(line); start != "" {
-			r.addErrorAt(Position{i + 1, utf8.RuneCountInString(start)}, "C00", "", i18n.T("no-break space").String()).Hint = hintNoBreak
+			at := Position{i + 1, utf8.RuneCountInString(start)}
+			r.addErrorAt(at, "C00", "", excerpt(strings.TrimSpace(line))).Hint = hintNoBreak
 			return
 		}
 	}
