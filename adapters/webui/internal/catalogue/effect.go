@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view/alphabet"
 )
 
 // maxUnfolded is the number of items that foldList leaves visible.
@@ -88,6 +89,9 @@ func ShowChangeProgress(req *ui.Request, isDryRun bool) func(done, total int) {
 // NewEffectPart converts the effect of a configuration change into template data, in the user's language. Districts
 // with the same effect are grouped together, and the affected cases are listed by district.
 func NewEffectPart(req *ui.Request, effect admin.Effect) *EffectPart {
+	effect.Districts = slices.Clone(effect.Districts)
+	alphabet.Sort(req.Lang, effect.Districts, func(d admin.DistrictEffect) string { return d.Title })
+
 	part := &EffectPart{
 		IsDryRun:   effect.IsDryRun,
 		HasChanges: slices.ContainsFunc(effect.Districts, isChanged),

@@ -3,8 +3,11 @@ package forms
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -18,6 +21,13 @@ func SortedChoices(lang i18n.Lang, list []view.Choice) []view.Choice {
 		return cmp.Or(compare(x.Title, y.Title), cmp.Compare(x.Value, y.Value))
 	})
 	return list
+}
+
+// offersNames reports whether the form field with the given key chooses among officers, units or offices. The choices
+// of other fields keep the order in which the procedure declares them.
+func offersNames(key string) bool {
+	isUnit := key == engine.KeyUnit || strings.HasPrefix(key, casefile.UnitPrefix)
+	return isUnit || key == engine.KeyOfficer || key == engine.KeyRequest
 }
 
 // HasChoice reports whether any of the choices has the given value.

@@ -45,7 +45,7 @@ func TestDecimalThatCouldBeThousandsIsRefusedOnAPageOnly(t *testing.T) {
 	act.expect(act.getInEnglish("an", address), http.StatusOK, `value="12.3750"`)
 }
 
-func TestListOffersUnitsAndOfficersInAlphabeticalOrder(t *testing.T) {
+func TestPagesOfferUnitsAndOfficersInAlphabeticalOrder(t *testing.T) {
 	act := newFixture(t)
 	act.load(strings.NewReplacer(
 		"Một cửa | Desk", "Tổ 10", "Lãnh đạo | Leaders", "Tổ 2",
@@ -58,5 +58,10 @@ func TestListOffersUnitsAndOfficersInAlphabeticalOrder(t *testing.T) {
 	}
 	if want := "Tổ 2, Tổ 10, Lê Ân, Lê Dũng, Lê Đạt"; strings.Join(got, ", ") != want {
 		t.Errorf("the filters offer %q, want %s", got, want)
+	}
+
+	form := act.get("an", "/cases/"+act.fileCase("Trần Thị Nở")+"?do="+engine.Assign).text
+	if first, second := strings.Index(form, `value="binh"`), strings.Index(form, `value="an"`); first < 0 || second < first {
+		t.Errorf("the form does not offer Lê Ân before Lê Đạt:\n%s", form)
 	}
 }
