@@ -69,7 +69,7 @@ func TestOnlyRejectedRecipientIsPermanentFailure(t *testing.T) {
 		{"motcua@ward.example", "rcpt-552-5.2.2@home.example", "*errs.RejectedError"},    // the mailbox is full
 		{"motcua@ward.example", "data-554-5.7.1@home.example", "*mail.refusal"},          // spam, or a sender without permission
 		{"motcua@ward.example", "data-550-5.4.5@home.example", "*errs.UnreachableError"}, // the sender's quota is used up
-		{"motcua@ward.example", "rcpt-550-5.4.1@home.example", "*mail.refusal"},
+		{"motcua@ward.example", "rcpt-550-5.4.1@home.example", "*errs.RejectedError of the address"},
 		{"motcua@ward.example", "later@home.example", "*mail.refusal"},
 		{"motcua@ward", "lan@home.example", "*errs.UnreachableError"}, // the server refuses that greeting
 	} {

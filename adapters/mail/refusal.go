@@ -21,10 +21,12 @@ const (
 var (
 	// enhancedCode matches the RFC 3463 status code, such as 5.1.1, with which the text of an SMTP reply may begin.
 	enhancedCode = regexp.MustCompile(`^[45]\.\d{1,3}\.\d{1,3}\b`)
-	// aboutAddress matches the RFC 3463 codes for a recipient's address that is invalid or does not exist. aboutMailbox
-	// matches those for a mailbox that is disabled or full, or takes no message of this size.
+	// aboutAddress matches the RFC 3463 codes for a recipient's address that is invalid or does not exist.
 	aboutAddress = regexp.MustCompile(`^.\.1\.([1-46]|10)$`)
-	aboutMailbox = regexp.MustCompile(`^.\.2\.[123]$`)
+	// aboutRecipient matches the codes for a disabled mailbox, and for one that Exchange Online does not know.
+	aboutRecipient = regexp.MustCompile(`^.\.[24]\.1$`)
+	// aboutMailbox matches the codes for a mailbox that is full, or takes no message of this size.
+	aboutMailbox = regexp.MustCompile(`^.\.2\.[23]$`)
 )
 
 // refusal is a negative reply of the SMTP server, without its text, which may contain personal data.
@@ -65,8 +67,12 @@ func (r *refusal) classify(acceptsOthers func() bool) error {
 		return r
 	case aboutAddress.MatchString(r.status): // a server may check the address only at the end of the message
 		return &errs.RejectedError{Err: r, IsAddress: true}
-	case r.step == stepRecipient && aboutMailbox.MatchString(r.status): // later, the mailbox may be the sender's
-		return &errs.RejectedError{Err: r, IsAddress: r.status == "5.2.1"}
+	case r.step != stepRecipient: // after the message, any other status may be about the sender
+		return r
+	case aboutRecipient.MatchString(r.status):
+		return &errs.RejectedError{Err: r, IsAddress: true}
+	case aboutMailbox.MatchString(r.status):
+		return &errs.RejectedError{Err: r}
 	}
 	return r // such as a refusal to relay, which the operator can mend
 }

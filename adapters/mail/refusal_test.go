@@ -95,7 +95,7 @@ func TestRefusalConcernsOneAddressUnlessServerRefusesEverybody(t *testing.T) {
 
 		"550 5.1.1 No such user, goodbye":                     "drop the address", // and the server hangs up
 		"550 5.2.1 Mailbox disabled":                          "drop the address",
-		"550 5.4.1 Recipient address rejected: Access denied": "retry the message",
+		"550 5.4.1 Recipient address rejected: Access denied": "drop the address",
 		"554 5.7.1 " + to + " is blocked":                     "retry the message",
 		"550 Unrouteable address":                             "retry the message",
 		"552 5.2.2 Mailbox full":                              "drop the message",
@@ -183,7 +183,7 @@ func TestEarlierDeliveryShowsThatServerAcceptsOthersOnlyWhileItStillDoes(t *test
 	}
 
 	expect("kim@ward.example", "sent")
-	expect("lan@home.example", "retry the message")
+	expect("lan@home.example", "drop the address")
 	isBroken.Store(true)
 	expect("lan@home.example", "pause all mail")
 }
