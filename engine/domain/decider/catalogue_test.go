@@ -20,7 +20,7 @@ import (
 
 // For the notation of times and commands, see world_test.go.
 
-func init() { testenv.FixProperties(8) }
+func init() { testenv.FixProperties(20) }
 
 // catalogue is where the shipped procedures are.
 const catalogue = "../../../procedures/catalogue"
