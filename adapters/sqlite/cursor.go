@@ -28,9 +28,7 @@ func (s *Store) SetCursor(ctx context.Context, name, reader string, from, to int
 	})
 }
 
-// moveCursor moves a cursor from one position to another. A cursor records how far a background task (the reader) has
-// processed a district's log. moveCursor returns [store.ErrConflict] if the cursor is not at the given starting
-// position.
+// moveCursor does the work of [Store.SetCursor] within t.
 func (t *tx) moveCursor(district districtRow, reader string, from, to int64) (err error) {
 	var moved int64
 	if from == 0 { // a cursor has no row until it is first set

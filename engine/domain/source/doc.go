@@ -19,7 +19,7 @@
 //
 // Only a strict subset of YAML is accepted, so that the engine runs exactly what a person reads in the file. Anchors,
 // aliases, tags, merge keys and a second document are errors (C38). So are unquoted values that YAML parsers interpret
-// differently.
+// differently, apart from a date such as 2026-12-24.
 //
 // Even hostile input takes at most a few seconds, because the limits of 256 KB and 16 levels of nesting are checked
 // before the parser runs.
