@@ -89,6 +89,9 @@ func (p *Printer) writeMigratedCases(migration *view.Migration, reason string) {
 			rows.Row(append(cells, due)...)
 			cells = make([]string, len(cells))
 		}
+		if c.Fee != "" {
+			rows.Row(append(cells, c.Fee)...)
+		}
 	}
 	p.Table("  ", 4, rows...)
 }

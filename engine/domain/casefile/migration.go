@@ -30,8 +30,8 @@ func (c *Case) applyMigration(e *journal.Entry) {
 // checkMigrationEntry validates the parts of e that concern a migration to another version of the procedure. It returns
 // a description of the problem, or "" if e is valid.
 //
-// A Migrated entry must start from the case's current version. It must not change the case's state, assignee or data,
-// nor any due date that has passed or was met. No other kind of entry may contain migration data.
+// A Migrated entry must start from the case's current version. It must not change the case's state, assignee or typed
+// values, nor any due date that has passed or was met. No other kind of entry may contain migration data.
 func checkMigrationEntry(c *Case, e *journal.Entry) string {
 	isMigration := e.Kind == journal.Migrated
 	if isMigration != (e.Migration != nil) {
@@ -73,10 +73,10 @@ func rewritesFinishedTimer(t *sla.Timer, change *sla.Change) bool {
 }
 
 // changesMoreThanVersion reports whether e, an entry that migrates c to another version of its procedure, also changes
-// the case's state, assignee, values or documents. A valid migration changes none of them.
+// the case's state, assignee, typed values or documents. A valid migration changes none of them.
 func changesMoreThanVersion(c *Case, e *journal.Entry) bool {
 	changesState := e.To != "" || e.Outcome != ""
-	changesContents := len(e.Data)+len(e.Documents)+len(e.Issued)+len(e.IssuedFiles) > 0 || e.Correction != nil
+	changesContents := e.HasInputValues() || len(e.Documents)+len(e.Issued)+len(e.IssuedFiles) > 0 || e.Correction != nil
 
 	// Division and Level are not compared, because every entry refreshes them from the current organisation.
 	changesPost := e.Assignee.Unit != c.Assignee.Unit || e.Assignee.Role != c.Assignee.Role

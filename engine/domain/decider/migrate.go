@@ -18,14 +18,14 @@ import (
 // A case keeps the version under which it was opened, unless an administrator migrates it with [Command.Migration], for
 // example because that version is faulty. Due timers fire under the old version, and the migration then adds one entry.
 //
-//   - The new version must be in force in the district. The entry changes no step, assignee, value or count. After it,
-//     the last transition can no longer be taken back.
+//   - The new version must be in force in the district. The entry changes no step, assignee, typed value or count.
+//     After it, the last transition can no longer be taken back.
 //   - No step is skipped. The case's state must exist in the new version with the same owner, and be reachable there
 //     through steps that the case has been in. A [journal.StateMap] can rename states, and can waive steps that are
 //     still ahead, which lets the case do without them. The entry records the map and the waived steps.
 //   - A transition that is still ahead keeps its condition, unless the administrator waives that check for its step.
 //     The entry records such steps too.
-//   - The case keeps a fee that it already has, even if the new version would compute another.
+//   - The new version's formulas apply at once; see migrateValues.
 //   - An application does not become an internal task, which statistics would no longer count.
 //   - Lateness is neither hidden nor created. Every timer must start, pause and stop as before. A running timer is
 //     recalculated from its start, and keeps its original due date. An expired timer does not change. A step whose
@@ -172,8 +172,8 @@ func (d *env) administers(person string) bool {
 	})
 }
 
-// migrateTimers fills in the Migrated entry e, which moves the case to another procedure version. It sets e.Migration,
-// and adds a change for each of the case's timers with its new limit and due date.
+// migrateTimers fills in the Migrated entry e, which moves the case to another procedure version. It sets e.Migration
+// and the computed values, and adds a change for each of the case's timers with its new limit and due date.
 //
 // d.m must already be the new version. person is the ID of whoever migrates the case from oldVersion.
 func (d *decider) migrateTimers(e *journal.Entry, oldVersion *procedure.Machine, person string) error {
@@ -184,10 +184,10 @@ func (d *decider) migrateTimers(e *journal.Entry, oldVersion *procedure.Machine,
 		TextsHash: d.m.TextsHash,
 		By:        person,
 	}
-	if fee := d.m.Formula(procedure.FeeDue); fee != nil && !fee.Equal(oldVersion.Formula(procedure.FeeDue)) {
-		e.Migration.KeepsFee = journal.FindFieldValue(d.c.Data, procedure.FeeDue) != nil
+	if err := d.migrateValues(e, oldVersion); err != nil {
+		return err
 	}
-	d.setFacts(nil, "", e.At)
+	d.setFacts(&journal.Entry{Data: e.Data}, "", e.At)
 
 	old := env{m: oldVersion, c: d.c}
 	for _, timer := range slices.Concat([]sla.Timer{d.c.StepTimer}, d.c.Timers, d.c.Periods) {
@@ -246,7 +246,10 @@ func (d *decider) migrateLimit(timer *sla.Timer, old *env) (sla.Change, error) {
 		return sla.Change{}, err
 	}
 
-	if newBase.Since == timer.Limit.Since { // the field may hold a date that the timer was not allowed to take
+	movesDate := journal.FindFieldValue(d.facts.Draft.Data, timer.Limit.Field()) != nil // a formula gives another date
+	if movesDate {
+		newBase = d.withStartDate(newBase)
+	} else if newBase.Since == timer.Limit.Since { // the field may hold a date that the timer was not allowed to take
 		newBase.From = timer.Limit.From
 	}
 
@@ -254,7 +257,7 @@ func (d *decider) migrateLimit(timer *sla.Timer, old *env) (sla.Change, error) {
 	change.LimitIndex = index
 	change.BaseLimit = newBase
 	oldBase := kept.BaseLimit
-	if newBase == oldBase {
+	if newBase == oldBase && !movesDate {
 		return change, nil
 	}
 
@@ -262,7 +265,7 @@ func (d *decider) migrateLimit(timer *sla.Timer, old *env) (sla.Change, error) {
 	// that run until a date, and both must count the same days from the same start. If the timer was extended, the units
 	// must also match.
 	countsAlike := newBase.Since == oldBase.Since && newBase.NotCounting == oldBase.NotCounting
-	isCountable := newBase.Unit != 0 && oldBase.Until == "" && countsAlike
+	isCountable := newBase == oldBase || (newBase.Unit != 0 && oldBase.Until == "" && countsAlike)
 	isExtended := timer.Limit != oldBase
 	if !isCountable || (isExtended && newBase.Unit != oldBase.Unit) {
 		return sla.Change{}, d.refuseMigration("timer", textOtherKindOfLimit(d.timerTitle(timer.Name)))
@@ -278,6 +281,9 @@ func (d *decider) migrateLimit(timer *sla.Timer, old *env) (sla.Change, error) {
 	newDue, err := d.counter().LimitDue(change.Limit, timer.Started, nil)
 	if err != nil {
 		return sla.Change{}, err
+	}
+	if timer.Limit.Until != "" { // LimitDue has read the new date
+		oldDue = timer.Due
 	}
 	isApplicantsWait := timer.Name == sla.StepTimer && d.c.Wait == procedure.WaitsForApplicant
 	if isApplicantsWait && calendar.IsLater(oldDue, newDue) { // an applicant keeps the time that they were given
@@ -303,7 +309,7 @@ func (d *decider) migratedBaseLimit(t *sla.Timer, old *env) (int, sla.Limit, err
 	// If both versions declare the same limits, do not evaluate their guards again. The case may have changed since the
 	// timer started, and the guards could select another limit for that reason alone.
 	budget := d.budget(t.Name)
-	if budget.Equal(*old.budget(t.Name)) {
+	if budget.Equal(*old.budget(t.Name)) && !d.choosesAnotherLimit(budget) {
 		index := max(0, min(t.LimitIndex, len(budget.Limits)-1))
 		isShare := len(budget.Limits) > 0 && budget.Limits[index].Limit.IsShare()
 		if !isShare {

@@ -86,22 +86,34 @@ func (d *env) stepObstacle(to *procedure.Machine) i18n.Text {
 		return i18n.T("the new version has no step “%s”; if the step was renamed, map it to its new name; otherwise the case must complete the step first", was.Title)
 	}
 
-	if is.Owner != was.Owner {
-		return i18n.T("in the new version, “%s” belongs to the role “%s” instead of “%s”", was.Title, is.Owner, was.Owner)
-	}
-	isSameStep := is.WaitsFor == was.WaitsFor && is.Task == was.Task && is.At == was.At
-	if !isSameStep || opensMore(is, was) {
-		return i18n.T("in the new version, the step “%s” has a different assignee or waits for something else", was.Title)
-	}
-	return i18n.Text{}
+	return changeOfStep(to, is, was)
 }
 
-// opensMore reports whether newState, the new version of a state, opens a child case that oldState did not. A case that
-// went through the old state lacks that child, so a migration must not count the new state as visited.
-func opensMore(newState, oldState *procedure.State) bool {
-	return slices.ContainsFunc(newState.Opens, func(c procedure.Child) bool {
-		return !slices.ContainsFunc(oldState.Opens, func(o procedure.Child) bool { return o.Name == c.Name })
-	})
+// changeOfStep returns why the step is, of the version to, is not the step that a case entered as was. It returns the
+// zero Text if the step has the same owner, wait and requests.
+func changeOfStep(to *procedure.Machine, is, was *procedure.State) i18n.Text {
+	switch {
+	case is.Owner != was.Owner:
+		return i18n.T("in the new version, “%s” belongs to the role “%s” instead of “%s”", was.Title, is.Owner, was.Owner)
+	case is.At != was.At:
+		return i18n.T("in the new version, the step “%s” is done at another office", was.Title)
+	case is.WaitsFor != was.WaitsFor || is.Task != was.Task:
+		return i18n.T("in the new version, the step “%s” waits for something else", was.Title)
+	}
+	return addedRequest(to, is, was)
+}
+
+// addedRequest names a request that the step is, of the version to, sends and that its old declaration was did not. It
+// returns the zero Text if there is none. A case that entered the old step lacks that request, so a migration must not
+// count the new step as visited.
+func addedRequest(to *procedure.Machine, is, was *procedure.State) i18n.Text {
+	for _, request := range is.Opens {
+		if was.Child(request.Name) == nil {
+			return i18n.T("the new version adds the request “%s” (%s) to the step “%s”, which the case entered without it",
+				request.Name, to.RequestTitle(request.Name), was.Title)
+		}
+	}
+	return i18n.Text{}
 }
 
 // pastObstacle returns why the case's history prevents migration to a new procedure version, or the zero Text. It
@@ -116,7 +128,7 @@ func (d *env) pastObstacle(to *procedure.Machine) i18n.Text {
 		wasEntered := casefile.CountOf(d.c.StateCounts, state.Name) > 0
 		// A completed step counts only if the new version gives it the same owner and no additional child cases. The
 		// old version may lack even a step that the case has been in, if an earlier migration removed it.
-		if !wasEntered || was == nil || was.Owner != state.Owner || opensMore(state, was) {
+		if !wasEntered || was == nil || was.Owner != state.Owner || !addedRequest(to, state, was).IsZero() {
 			return false
 		}
 		if casefile.CountOf(d.c.EventCounts, trans.Event) > 0 {
@@ -131,6 +143,15 @@ func (d *env) pastObstacle(to *procedure.Machine) i18n.Text {
 
 	if to.LeadsTo(d.c.State, wasMade) {
 		return i18n.Text{}
+	}
+	for _, is := range to.States {
+		was := d.m.State(is.Name)
+		if was == nil || casefile.CountOf(d.c.StateCounts, is.Name) == 0 {
+			continue
+		}
+		if is.Owner != was.Owner || !addedRequest(to, is, was).IsZero() {
+			return changeOfStep(to, is, was)
+		}
 	}
 	return i18n.T("the case is at the step “%s”, but has not been through an earlier step that the new version requires", d.m.State(d.c.State).Title)
 }
@@ -201,10 +222,15 @@ func (d *env) transitionObstacle(to *procedure.Machine) i18n.Text {
 // conditionObstacle returns why a changed condition prevents migration to a new procedure version, or the zero Text.
 func (d *env) conditionObstacle(to *procedure.Machine) i18n.Text {
 	for _, step := range d.changedConditions(to) {
-		if !d.waivesConditionsOf(step) {
-			title := d.m.State(d.stateMap().Rename(step)).Title
-			return i18n.T("the new version changes a condition in the step “%s”, which the case has yet to complete", title)
+		if d.waivesConditionsOf(step) {
+			continue
 		}
+		state := d.m.State(d.stateMap().Rename(step))
+		if field := d.changedFormula(to, state.Name); field != nil {
+			return i18n.T("the new version changes the formula of “%s”, and so a condition in the step “%s”, which the case has yet to complete",
+				field.Title, state.Title)
+		}
+		return i18n.T("the new version changes a condition in the step “%s”, which the case has yet to complete", state.Title)
 	}
 	return i18n.Text{}
 }
@@ -354,13 +380,18 @@ func (d *env) leadsToWaived(b procedure.Branch) bool { return d.stateMap().Waive
 // something else. There are two exceptions: a branch may now lead to a newly added step, or the migration may let the
 // case skip the old destination.
 func (d *env) keepsConditions(old, trans *procedure.Transition) bool {
+	isSame := (*procedure.Guard).Equal
+	if d.rules().MigratesFormulas() {
+		isSame = (*procedure.Guard).EqualButForFee
+	}
+
 	// A transition that had no guard may gain one.
-	if old.When != nil && !old.When.Equal(trans.When) {
+	if old.When != nil && !isSame(old.When, trans.When) {
 		return false
 	}
 
 	return slices.EqualFunc(old.Branches, trans.Branches, func(was, is procedure.Branch) bool {
-		if !was.When.Equal(is.When) {
+		if !isSame(was.When, is.When) {
 			return false
 		}
 		if len(old.Branches) == 1 || was.To == is.To {

@@ -35,8 +35,8 @@ type Migration struct {
 	// WaivedConditions lists, by their old names, the steps that the case had yet to complete, and in which the new
 	// version changes the condition of a transition.
 	WaivedConditions []string
-	// KeepsFee reports that the new version has another formula for the fee, and that the case keeps the amount which
-	// its applicant has been told.
+	// KeepsFee reports that the new version has another formula for the fee, and that the case keeps its amount. With
+	// [Edition.MigratesFormulas], that is so only for an amount that an officer has typed.
 	KeepsFee bool
 }
 

@@ -83,6 +83,9 @@ func (c *compiler) addInputsOfFormulas(g *Guard) {
 			g.fields = sortedSet(slices.Concat(g.fields, formula.expression.fields))
 			own := []string{formula.Field.Name + "=" + formula.Field.Computed}
 			g.formulas = sortedSet(slices.Concat(g.formulas, own, formula.expression.formulas))
+			if formula.Field.Name != FeeDue {
+				g.formulasButFee = sortedSet(slices.Concat(g.formulasButFee, own, formula.expression.formulasButFee))
+			}
 		}
 	}
 }

@@ -27,10 +27,12 @@ type Guard struct {
 	// Source is the expression from the procedure file, trimmed and normalised to Unicode NFC.
 	Source string
 
-	compiled any       // a *celGuard, or nil if Source did not compile; see celOf
-	fields   []string  // the names of the fields that Source mentions, and of the inputs of their formulas
-	formulas []string  // those formulas, each as NAME=SOURCE, sorted
-	text     i18n.Text // the description in words, or empty if none could be generated
+	compiled any      // a *celGuard, or nil if Source did not compile; see celOf
+	fields   []string // the names of the fields that Source mentions, and of the inputs of their formulas
+	formulas []string // those formulas, each as NAME=SOURCE, sorted
+	// formulasButFee is like formulas, without the fee's formula and those that are read only through it.
+	formulasButFee []string
+	text           i18n.Text // the description in words, or empty if none could be generated
 }
 
 // celGuard is the compiled form of a [Guard].
@@ -155,6 +157,15 @@ func (g *Guard) Equal(other *Guard) bool {
 		return g == other
 	}
 	return g.Source == other.Source && slices.Equal(g.formulas, other.formulas)
+}
+
+// EqualButForFee is like [Guard.Equal], but ignores how [FeeDue] is computed. "The fee is paid" is the same condition
+// at any price.
+func (g *Guard) EqualButForFee(other *Guard) bool {
+	if g == nil || other == nil {
+		return g == other
+	}
+	return g.Source == other.Source && slices.Equal(g.formulasButFee, other.formulasButFee)
 }
 
 // mentions reports whether the condition uses any of the given CEL variables, such as "visits". It returns false if g

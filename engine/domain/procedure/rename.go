@@ -81,5 +81,7 @@ func (g *Guard) withStatesRenamed(rename func(string) string) *Guard {
 			return "visits." + rename(strings.TrimPrefix(match, "visits."))
 		})
 	}
-	return &Guard{Source: renameIn(g.Source), formulas: mapSlice(g.formulas, renameIn)}
+	return &Guard{
+		Source: renameIn(g.Source), formulas: mapSlice(g.formulas, renameIn), formulasButFee: mapSlice(g.formulasButFee, renameIn),
+	}
 }

@@ -56,6 +56,7 @@ func (c *Case) AddMigration(
 	if row.Migrated {
 		row.DueAfter = TimeOrNull(casefile.StatusOf(to, result.After).Due)
 		row.Dues = c.movedDues(result.Entry)
+		c.describeMigratedFee(doc, &row, to, result.After)
 		c.countMigrated(doc, result.Entry)
 		c.adviseOnFee(doc, newFee)
 	} else {
@@ -109,7 +110,29 @@ func (c *Case) countInSteps(counts []view.WaivedStep, steps []string) []view.Wai
 	return counts
 }
 
-// adviseOnFee warns in doc if the migration changes what the applicant is told to pay; see [Case.Fee].
+// describeMigratedFee sets the fees in row, and warns in doc if they differ. after is the case under the version to.
+func (c *Case) describeMigratedFee(doc *view.Migration, row *view.MigrationCase, to *procedure.Machine, after *casefile.Case) {
+	row.FeeBefore = c.textsOf(c.current().Data)[procedure.FeeDue]
+	row.FeeAfter = c.textsOf(after.Data)[procedure.FeeDue]
+	amount := func(digits string) string {
+		if digits == "" {
+			return c.tr("value::none")
+		}
+		return c.Money(digits)
+	}
+
+	switch {
+	case row.FeeBefore != row.FeeAfter:
+		row.Fee = c.tr("Fee: %s → %s", amount(row.FeeBefore), amount(row.FeeAfter))
+		addAdvice(doc, c.tr("The new version's formula changes the fee of a migrated case, also on its receipt."))
+	case row.FeeAfter != "" && to.Formula(procedure.FeeDue) != nil && !after.IsComputed(procedure.FeeDue):
+		row.Fee = c.tr("Fee: stays %s, because an officer has set it", amount(row.FeeAfter))
+	case row.FeeAfter != "":
+		row.Fee = c.tr("Fee: stays %s", amount(row.FeeAfter))
+	}
+}
+
+// adviseOnFee warns in doc if the migration changes the fee of a case that has no amount of its own; see [Case.Fee].
 func (c *Case) adviseOnFee(doc *view.Migration, newFee i18n.Text) {
 	before := procedure.ShownFee(c.Machine, c.Definition).In(c.Lang)
 	after := newFee.In(c.Lang)
