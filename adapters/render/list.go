@@ -63,8 +63,8 @@ func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 		if since := list[i].Since; since != 0 {
 			state += ", " + p.Tr("since %s", c.Zone.FormatDate(since))
 		}
-		if list[i].ObjectionStands {
-			state += "; " + p.objectionMark()
+		if list[i].MustBeRead() {
+			state += "; " + p.opinionMark(&list[i])
 		}
 		assignee := p.assigneeCell(c) + p.absenceNote(c)
 		row := []string{c.Number, c.DistrictTitle, procedureCell(c), state, assignee, p.dueCell(c)}
@@ -79,7 +79,12 @@ func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 	return rows
 }
 
-func (p *Printer) objectionMark() string { return strings.ToUpper(p.Tr("Another office has objected")) }
+func (p *Printer) opinionMark(c *view.ListedCase) string {
+	if c.ObjectionStands {
+		return strings.ToUpper(p.Tr("Another office has objected"))
+	}
+	return strings.ToUpper(p.Tr("Another office has set a condition"))
+}
 
 func anyHasLoops(list []view.ListedCase) bool {
 	return slices.ContainsFunc(list, func(c view.ListedCase) bool { return hasLoops(&c.Case) })
@@ -128,8 +133,8 @@ func (p *Printer) whyCell(c *view.ListedCase) string {
 	if why := deref(c.Why); why != view.WhyAsked && why != view.WhyReminded {
 		parts = append(parts, p.whyListed(c))
 	}
-	if c.ObjectionStands {
-		parts = append(parts, p.objectionMark())
+	if c.MustBeRead() {
+		parts = append(parts, p.opinionMark(c))
 	}
 	if c.Confirms {
 		parts = append(parts, p.Tr("a correction needs confirmation"))

@@ -19,7 +19,7 @@ var eventsThatDecideNothing = []string{
 	engine.Note, engine.Remind, engine.AskExplanation, engine.Claim, engine.Release, engine.Assign,
 }
 
-// checkNoObjections refuses a batch that would move a case past another office's objection, perhaps unread.
+// checkNoObjections refuses a batch that would move a case past another office's objection or condition, perhaps unread.
 func (f *commandFlags) checkNoObjections(ctx context.Context, s *session, typed []string) error {
 	if slices.Contains(eventsThatDecideNothing, f.Event) {
 		return nil
@@ -27,7 +27,7 @@ func (f *commandFlags) checkNoObjections(ctx context.Context, s *session, typed 
 
 	var objected []string
 	for _, ref := range typed {
-		stands, err := f.objectionStands(ctx, s, ref)
+		stands, err := f.mustBeRead(ctx, s, ref)
 		if err != nil && !errors.Is(err, errs.ErrCorrupt) { // DoEach reports the damage
 			return err
 		}
@@ -36,22 +36,22 @@ func (f *commandFlags) checkNoObjections(ctx context.Context, s *session, typed 
 		}
 	}
 	if len(objected) > 0 {
-		return cli.BadInput("nothing was recorded, because another office has objected to %s; read the objection with motcua case show CASE, and run the command for each such case separately",
+		return cli.BadInput("nothing was recorded, because another office has objected to %s or set a condition; read its words with motcua case show CASE, and run the command for each such case separately",
 			strings.Join(objected, ", "))
 	}
 	return nil
 }
 
-func (f *commandFlags) objectionStands(ctx context.Context, s *session, ref string) (bool, error) {
+func (f *commandFlags) mustBeRead(ctx context.Context, s *session, ref string) (bool, error) {
 	id, err := s.Resolve(ctx, errs.NounCase, engine.Scope{Actor: f.Actor}, ref)
 	if err != nil {
 		return false, err
 	}
 	listed, err := s.Cases(ctx, view.Query{IDs: []string{id}})
-	return slices.ContainsFunc(listed.Cases, func(c view.ListedCase) bool { return c.ObjectionStands }), err
+	return slices.ContainsFunc(listed.Cases, func(c view.ListedCase) bool { return c.MustBeRead() }), err
 }
 
-// printObjections quotes other offices' standing objections to the case ref.
+// printObjections quotes other offices' standing objections to the case ref, and their conditions.
 func (s *session) printObjections(ctx context.Context, ref string) error {
 	doc, err := s.Case(ctx, ref)
 	if err != nil {
@@ -64,6 +64,7 @@ func (s *session) printObjections(ctx context.Context, ref string) error {
 			out.Line("%s", render.Objection(&child))
 		}
 	}
+	out.Conditions(&doc)
 	_, err = fmt.Fprint(s.app.Out, out.String())
 	return err
 }

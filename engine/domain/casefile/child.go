@@ -50,6 +50,8 @@ type Child struct {
 	EndState string
 	Outcome  procedure.Outcome
 	EndedAt  time.Time
+	// HasReason means that the office gave a reason with its opinion. The reason for an agreement is a condition.
+	HasReason bool `json:"-"`
 	// Replied means that the child has acknowledged the parent's notice that the child is no longer needed.
 	Replied bool
 
@@ -72,6 +74,8 @@ type Child struct {
 	// so copies of a case share them.
 	SentData      []journal.FieldValue `json:"-"`
 	SentDocuments []journal.Document   `json:"-"`
+	// Seen holds the parent's values at the time of the request.
+	Seen *Values `json:"-"`
 	// Limit and Pauses are used to compute Due, counting from RequestedAt. Limit is zero once an extension has replaced
 	// it with a fixed date. Copies of a case share Pauses.
 	Limit  sla.Limit        `json:"-"`
@@ -114,8 +118,8 @@ func (ch *Child) IsAnswer(outcome procedure.Outcome) bool {
 	return ch.Outcome == outcome && !ch.IsRecalled()
 }
 
-// hasAgreed reports whether the office has expressly agreed, to a request that was not dropped.
-func (ch *Child) hasAgreed() bool {
+// HasAgreed reports whether the office has expressly agreed, to a request that was not dropped.
+func (ch *Child) HasAgreed() bool {
 	return ch.IsAnswer(procedure.Done) && !ch.IsSilent() && !ch.IsDropped()
 }
 
@@ -153,6 +157,7 @@ func (c *Case) addChildren(entry *journal.Entry) {
 			IsAskedWithoutTransition: isAskedWithoutTransition,
 			SentData:                 req.Data,
 			SentDocuments:            req.Documents,
+			Seen:                     c.currentValues(),
 		})
 	}
 }
@@ -215,40 +220,6 @@ func CurrentAmong(children []Child, name string) *Child {
 			return nil
 		}
 		return ch
-	}
-	return nil
-}
-
-// Objects reports whether child case ch holds an unresolved objection. A case can open a child case to ask another
-// office for its agreement, and the office objects by refusing.
-//
-// An objection is resolved only when a later request with the same name gets an express agreement. That agreement must
-// come from the unit that objected, or from any unit that was asked after the objection. Undoing the transition that
-// made the original request does not resolve the objection.
-func (c *Case) Objects(ch *Child) bool {
-	// An office that does the work of one of the case's states (IsSteps) cannot object. If it refuses, that triggers a
-	// transition of the case instead.
-	if ch.IsSteps || !ch.IsAnswer(procedure.Refused) {
-		return false
-	}
-
-	index := slices.IndexFunc(c.Children, func(other Child) bool { return other.ID == ch.ID })
-	return !slices.ContainsFunc(c.Children[index+1:], func(later Child) bool {
-		isSameUnit := later.District == ch.District && later.Unit == ch.Unit
-		wasAskedAfterwards := later.Requested > ch.EndedSeq
-		return later.Name == ch.Name && later.hasAgreed() && (isSameUnit || wasAskedAfterwards)
-	})
-}
-
-// Objection returns the last child case with the given name that has an unresolved objection (see [Case.Objects]), or
-// nil if there is none. If name is "", children of every name are considered.
-func (c *Case) Objection(name string) *Child {
-	for i := len(c.Children) - 1; i >= 0; i-- {
-		child := &c.Children[i]
-		hasName := name == "" || child.Name == name
-		if hasName && c.Objects(child) {
-			return child
-		}
 	}
 	return nil
 }

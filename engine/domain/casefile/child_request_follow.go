@@ -85,7 +85,7 @@ func (c *Case) recordChanges(e *journal.Entry) {
 			}
 			child.Due = notice.Due
 		case journal.NoticeExtends:
-			child.Limit = sla.Limit{} // a fixed date replaces the limit; see WasExtended
+			child.Limit = notice.Limit // zero if a fixed date replaces the limit; see WasExtended
 			child.Due = notice.Due
 		}
 	}
@@ -93,7 +93,7 @@ func (c *Case) recordChanges(e *journal.Entry) {
 
 // WasExtended reports whether the parent has extended the child's time to answer. An extension replaces ch.Limit with a
 // fixed date in ch.Due.
-func (ch *Child) WasExtended() bool { return ch.Limit.Unit == 0 && !ch.Due.IsZero() }
+func (ch *Child) WasExtended() bool { return ch.Limit == sla.Limit{} && !ch.Due.IsZero() }
 
 // PausesWith returns the periods that do not count towards the child case's time limit, with the given pause appended.
 // It does not modify ch. Only the part of the pause after the child was requested is added, if there is such a part.

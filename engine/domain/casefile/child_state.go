@@ -100,6 +100,7 @@ func (ch *Child) IsSetAside() bool { return ch.Rollback != RollbackNone }
 // end applies e, a ChildEnded entry.
 func (ch *Child) end(e *journal.Entry) {
 	ch.EndedSeq, ch.EndState, ch.Outcome, ch.EndedAt = e.Seq, e.Child.State, e.Child.Outcome, e.Child.EndedAt
+	ch.HasReason = !ch.IsSteps && !e.Reason.IsZero()
 	switch {
 	case e.Child.IsDeclined:
 		ch.Progress = ChildDeclined
@@ -117,7 +118,7 @@ func (ch *Child) end(e *journal.Entry) {
 // reopen undoes end.
 func (ch *Child) reopen() {
 	ch.EndedSeq, ch.EndState, ch.Outcome, ch.EndedAt = 0, "", "", time.Time{}
-	ch.WasReopened = true
+	ch.HasReason, ch.WasReopened = false, true
 	if ch.IsDeclined() {
 		ch.Progress = ChildStray
 	} else {

@@ -180,7 +180,8 @@ func checkTakenBackEntry(c *Case, e *journal.Entry) string {
 // isFinalAtOnce reports whether the transition in e is final as soon as it is made, so that its author cannot undo it.
 // A transition is final if:
 //
-//   - others rely on it, because it issues a document, opens or recalls a child case, or ends the case;
+//   - others rely on it, because it issues a document, ends the case, or opens, recalls or moves the date of a child
+//     case;
 //   - the procedure says so; or
 //   - it backdates the arrival of the applicant's documents, because due dates count from that time.
 //
@@ -188,7 +189,7 @@ func checkTakenBackEntry(c *Case, e *journal.Entry) string {
 func isFinalAtOnce(e *journal.Entry) bool {
 	onlyRequests := len(e.Issued) == 1 && e.Issued[0] == procedure.SupplementRequest
 	issuesDocument := (len(e.Issued) > 0 && !onlyRequests) || len(e.IssuedFiles) > 0
-	recallsOffice := e.Kind == journal.Moved && len(e.Notices) > 0
-	othersRelyOnIt := issuesDocument || len(e.ChildRequests) > 0 || recallsOffice || e.Outcome != ""
+	tellsOffice := e.Kind != journal.Suspended && len(e.Notices) > 0
+	othersRelyOnIt := issuesDocument || len(e.ChildRequests) > 0 || tellsOffice || e.Outcome != ""
 	return othersRelyOnIt || e.NoTakeBack || !e.StatedSupply().IsZero()
 }

@@ -159,8 +159,8 @@ func (f *Facts) Child(name string) (string, procedure.Outcome) {
 // officer could reach a quorum by asking friendly offices.
 func (f *Facts) Outcomes() []procedure.Outcome {
 	var names []string
-	for i := range f.Case.Children {
-		if child := &f.Case.Children[i]; f.isInOutcomes(child) {
+	for child := range f.Case.Requests {
+		if f.isInOutcomes(child) {
 			names = append(names, child.Name)
 		}
 	}

@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -104,16 +105,25 @@ func (f *Facts) WithPersonal(
 	return inputs, true
 }
 
-// Received returns the local day of [Case.Received], as it is once f.Draft has opened the case or corrected that time.
+// Received returns the local day on which this application was received, once f.Draft has opened the case or corrected
+// that time. A transfer and the replacement of a voided case continue the same application. Filing again does not.
 func (f *Facts) Received() calendar.Date {
-	arrived := f.Case.Arrived
+	arrived, rules := f.Case.Arrived, f.Case.Fold.openingRules
 	switch {
 	case !f.Case.Started():
-		arrived = f.Instant
+		arrived, rules = f.Instant, journal.RulesEdition
+		if f.Draft != nil {
+			rules = cmp.Or(f.Draft.Rules, rules)
+		}
 	case f.Draft != nil && f.Draft.Kind == journal.ReceivedEarlier && f.Draft.Correction.Supply == 0:
 		arrived = f.Draft.Gap.From
 	}
-	return f.Zone.DateOf(calendar.Earliest(arrived, f.Case.Predecessor.FirstOpened))
+
+	earlier := calendar.Earliest(f.Case.Predecessor.ReceivedAt, f.Case.Origin.Received)
+	if !rules.DatesEachApplication() {
+		earlier = f.Case.Predecessor.FirstOpened
+	}
+	return f.Zone.DateOf(calendar.Earliest(arrived, earlier))
 }
 
 // DaysOver returns the number of calendar days from the due date of the named timer until f.Instant, or until the timer

@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
@@ -33,6 +34,9 @@ func (c *Case) Application(number string) journal.Origin {
 			Service:  c.Fold.service,
 			Received: c.CountsFrom().UTC(),
 		}
+	}
+	if c.Fold.Rules.DatesEachApplication() { // the receipt of a replacement may have been corrected
+		origin.Received = calendar.Earliest(origin.Received, c.CountsFrom()).UTC()
 	}
 	origin.WasLate = origin.WasLate || c.wasTransferredLate()
 	origin.HadOriginalDue = origin.HadOriginalDue || c.brokeOriginalDueByTransfer()

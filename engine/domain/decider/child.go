@@ -309,6 +309,7 @@ func (d *decider) childEnded(now time.Time) error {
 		entry.Reason = end.Reason
 	}
 	entry.Data = appendRenamed(entry.Data, end.Data, returnedFields(d.m, child))
+	d.takeBackOldAnswer(entry, child)
 
 	// The answer does not count if a later request has replaced this one. Nor does it count if the child was reopened
 	// after this case had acted on its first answer (IsSetAside).

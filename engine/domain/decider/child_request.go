@@ -256,18 +256,20 @@ func (d *decider) adviceDue(draft *journal.Entry) (time.Time, error) {
 }
 
 // inheritedObjection looks for an unresolved objection from a dissolved unit that the given unit has replaced. It
-// returns the name of the request that was answered with the objection, or "".
+// returns the name of the request that was answered with the objection, or "". It also finds the unit's own objection to
+// an earlier case of the application, if the procedure has no request of that name.
 //
 // For example, unit A is asked for its opinion, objects, and is then merged into unit B. A new request to B must reuse
 // the name of the request to A, so that B's agreement resolves A's objection.
 func (d *env) inheritedObjection(district, unit string) string {
-	if district != d.c.District {
-		return ""
-	}
+	for child := range d.c.Requests {
+		isOfEarlierCase := d.c.Child(child.ID) == nil && !declaresRequest(d.m, child.Name)
+		if isOfEarlierCase && child.District == district && child.Unit == unit && d.c.Objects(child) {
+			return child.Name
+		}
 
-	for i := range d.c.Children {
-		child := &d.c.Children[i]
-		isSucceeded := child.District == district && slices.Contains(d.view.Successors(child.Unit), unit)
+		isHere := district == d.c.District && child.District == district
+		isSucceeded := isHere && slices.Contains(d.view.Successors(child.Unit), unit)
 		isOwnAnswer := child.AtDesk == "" // otherwise child.Unit only recorded another office's objection
 		if child.IsBinding && isOwnAnswer && isSucceeded && d.c.Objects(child) {
 			return child.Name

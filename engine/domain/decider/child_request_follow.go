@@ -136,7 +136,7 @@ func (d *decider) followChange(change *Command, now time.Time) error {
 	e.Actor = journal.Parent
 	e.Child = journal.RelativeEvent{ID: d.c.Parent.Case, Seq: change.Sender.Seq}
 	if e.Event == journal.EventParentExtended {
-		e.Request.Due = change.Request.Due
+		e.Request.Due, e.Request.Limit = change.Request.Due, change.Request.Limit
 	}
 	// Backdate the entry to when the parent made the change, as far as this case's timers allow. A zero Effective means
 	// the time of the entry.
@@ -148,6 +148,8 @@ func (d *decider) followChange(change *Command, now time.Time) error {
 	switch {
 	case d.c.Ended(): // no timer runs, but record the notice so that a repeat has no effect after a reopening
 		return d.emit(e)
+	case e.Request.Limit != sla.Limit{}:
+		return d.followLimit(e)
 	case e.Event == journal.EventParentExtended:
 		return d.followExtension(e)
 	case e.Event == journal.EventParentSuspended && !d.c.Suspended():

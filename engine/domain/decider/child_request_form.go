@@ -134,11 +134,13 @@ func (d *env) adviserChoices() (choices []Choice) {
 			}
 		}
 	}
-	for i := range d.c.Children {
-		child := &d.c.Children[i]
-		isListed := slices.ContainsFunc(choices, func(choice Choice) bool { return choice.Value == child.Name })
-		if child.IsBinding && child.District != d.c.District && d.c.Objects(child) && !isListed {
-			choices = append(choices, Choice{Value: child.Name, Title: textAdvice(d.requestTitle(child))})
+	for child := range d.c.Requests {
+		if declaresRequest(d.m, child.Name) || child.District == d.c.District || !d.c.Objects(child) {
+			continue
+		}
+		unit := child.District + ":" + child.Unit
+		if !slices.ContainsFunc(choices, func(choice Choice) bool { return choice.Value == unit }) {
+			choices = append(choices, Choice{Value: unit, Title: textAdvice(i18n.Verbatim(unit))})
 		}
 	}
 	return choices

@@ -1,9 +1,11 @@
 package decider
 
 import (
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
@@ -40,11 +42,12 @@ func (d *decider) resolveLimit(draft *journal.Entry, declared *procedure.Child, 
 		return err
 	}
 
-	// The limit depends on a date, which the child may not have, so convert it to a duration. A date that
-	// is not set or is beyond the calendar cannot be converted, and Due then stays zero.
+	// The limit depends on a date, which the child may not have, so convert it. A date that is not set or is beyond the
+	// calendar cannot be converted, and Due then stays zero.
 	if limit.IsDated() && !due.IsZero() {
-		limit, err = d.limitUpTo(start, due)
-		if err != nil {
+		if declared.IsOpinion() && d.rules().CountsLimitsAlike() {
+			limit = d.limitForOpinion(limit, start, due)
+		} else if limit, err = d.limitUpTo(start, due); err != nil {
 			return err
 		}
 		// Recompute due, because the duration may not end exactly at the date; see limitUpTo.
@@ -59,12 +62,115 @@ func (d *decider) resolveLimit(draft *journal.Entry, declared *procedure.Child, 
 	return nil
 }
 
-// limitUpTo returns the time limit for a request to another office, given when it is sent and when its answer is due.
-// If less than a working minute is left, it returns one working day, because otherwise the request would time out
-// before the office could answer.
+// leastTime is what an office gets if the date of its answer has passed, or leaves it no working time. Otherwise the
+// request would time out before the office could answer.
+var leastTime = calendar.Limit{N: 1, Unit: calendar.WorkingDay}
+
+func (d *env) leavesNoTime(now, due time.Time) bool {
+	return d.cal.Between(now, calendar.Later(now, due)) < time.Minute
+}
+
+// limitUpTo returns the working time from start until due, or else leastTime.
 func (d *decider) limitUpTo(start, due time.Time) (sla.Limit, error) {
-	if d.cal.Between(start, calendar.Later(start, due)) < time.Minute {
-		return sla.Limit{Limit: calendar.Limit{N: 1, Unit: calendar.WorkingDay}}, nil
+	if d.leavesNoTime(start, due) {
+		return sla.Limit{Limit: leastTime}, nil
 	}
 	return d.limitEndingAt(due, start, nil)
+}
+
+// limitForOpinion returns limit, which ends at due, in a form that reads no field. now is when the office is told.
+//
+// A limit that counts from a date keeps its words, and carries that date. A limit that ends on a date becomes the clock
+// time until then, so that no day off moves it.
+func (d *env) limitForOpinion(limit sla.Limit, now, due time.Time) sla.Limit {
+	switch {
+	case due.IsZero():
+		return limit
+	case d.leavesNoTime(now, due):
+		return sla.Limit{Limit: leastTime.CountedFrom(now)}
+	case limit.Until == "":
+		return sla.Limit{Limit: limit.Limit}
+	}
+	left := due.Sub(now).Truncate(time.Minute)
+	return sla.Limit{Limit: calendar.Limit{N: int64(left / time.Minute), Unit: calendar.Minute}.CountedFrom(due.Add(-left))}
+}
+
+// followOpinionLimits adds to e a notice for each open opinion whose due date e changes, as it would change that of a
+// timer with the same limit. An opinion that is overdue or was extended keeps its date.
+func (d *decider) followOpinionLimits(e *journal.Entry) error {
+	mayChangeLimit := len(e.Data)+len(e.TimerChanges) > 0 && e.Outcome == "" && e.Migration == nil
+	if len(d.c.Children) == 0 || !mayChangeLimit || d.c.Ended() || !d.rules().CountsLimitsAlike() {
+		return nil
+	}
+	defer func(facts casefile.Facts) { d.facts = facts }(d.facts)
+
+	for i := range d.c.Children {
+		child := &d.c.Children[i]
+		declared := declaration(d.m, child)
+		isRecalled := slices.Contains(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District})
+		isRunning := d.c.IsOpenRequest(child) && child.ID != e.Child.ID && !isRecalled && !child.WasExtended()
+		isOverdue := !d.c.Suspended() && calendar.IsLater(e.At, child.Due)
+		if !isRunning || isOverdue || !declared.IsOpinion() || child.IsAdvisory() {
+			continue
+		}
+		if err := d.followOpinionLimit(e, child, &declared.Within); err != nil && !isRefusal(err) {
+			return err
+		}
+	}
+	return nil
+}
+
+// followOpinionLimit is followOpinionLimits for one opinion, whose declared limits are budget.
+func (d *decider) followOpinionLimit(e *journal.Entry, child *casefile.Child, budget *procedure.Budget) error {
+	d.setFacts(nil, "", e.At)
+	oldIndex, oldLimit, _ := d.chooseLimit(budget) // a condition that fails on a wrong value must not block its correction
+	oldDue, _ := d.counter().LimitDue(oldLimit, child.RequestedAt, child.Pauses)
+
+	d.setFacts(e, "", e.At)
+	index, limit, err := d.chooseLimit(budget)
+	if err != nil {
+		return err
+	}
+	if e.Correction == nil { // only a correction chooses the limit again
+		index, limit = oldIndex, d.withStartDate(oldLimit)
+	}
+	due, err := d.counter().LimitDue(limit, child.RequestedAt, child.Pauses)
+	if err != nil {
+		return err
+	}
+
+	// The office counts a fixed date as clock time, which a suspension prolongs and a new calendar leaves alone.
+	hasDrifted := limit.Until != "" && (e.Kind == journal.Resumed || (e.Kind == journal.Recomputed && !due.Equal(child.Due)))
+	if due.IsZero() || (index == oldIndex && due.Equal(oldDue) && !hasDrifted) {
+		return nil
+	}
+
+	limit = d.limitForOpinion(limit, e.At, due)
+	if due, err = d.counter().LimitDue(limit, child.RequestedAt, child.Pauses); err != nil {
+		return err
+	}
+	e.Notices = append(e.Notices, journal.ChildNotice{
+		ID: child.ID, District: child.District, Change: journal.NoticeExtends, Due: due, Limit: limit,
+	})
+	return nil
+}
+
+// followLimit gives a request the limit that its parent has sent in e.Request.Limit, and emits e.
+func (d *decider) followLimit(e *journal.Entry) error {
+	for _, name := range d.activeTimers() {
+		timer := d.draftTimer(e, name)
+		move := sla.Change{Timer: name, Kind: sla.Move, Limit: e.Request.Limit, OldDue: timer.Due}
+		timer.Limit = e.Request.Limit
+		change, err := d.counter().WithDates(timer, move, e.At)
+		if err != nil {
+			return err
+		}
+		change.DueAhead = calendar.IsLater(change.Due, e.EffectiveAt())
+		e.TimerChanges = append(e.TimerChanges, change)
+	}
+
+	if err := d.emit(e); err != nil {
+		return err
+	}
+	return d.retractAfter(e.EffectiveAt()) // the old date may have passed while the notice was on its way
 }

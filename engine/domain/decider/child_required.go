@@ -286,6 +286,7 @@ func (d *decider) repeatWait(wait *procedure.State) error {
 
 	next, err := d.automaticTransition(route{to: wait})
 	if err == nil {
+		next.choice.isRepeatedWait = true
 		err = d.arrive(e, next)
 	}
 	if isRefusal(err) {

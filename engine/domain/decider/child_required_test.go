@@ -288,8 +288,8 @@ func TestResubmittedCaseRecordsUnresolvedObjectionsOfEarlierCase(t *testing.T) {
 	opening := next.do(t, "2026-03-04 09:00", "dao open gas=false width=3 opens_on=2026-03-20")
 
 	recorded := &opening.Opening.Predecessor
-	want := journal.Objection{ID: w.c.Children[0].ID, Name: "fire", District: "d1", Unit: "fire", At: at("2026-03-02 14:00")}
-	if !slices.Equal(recorded.Objections, []journal.Objection{want}) || !past.Matches(opening, next.cal) {
+	want := journal.Opinion{ID: w.c.Children[0].ID, Name: "fire", District: "d1", Unit: "fire", At: at("2026-03-02 14:00")}
+	if !slices.Equal(recorded.Objections, []journal.Opinion{want}) || !past.Matches(opening, next.cal) {
 		t.Errorf("the opening records %+v", recorded.Objections)
 	}
 

@@ -1,6 +1,7 @@
 package decider
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -18,13 +19,15 @@ import (
 //   - A new request replaces the earlier request of the same name, which is notified if it is still open. A replaced
 //     request triggers no transition, is not awaited and returns no values. A request that is not repeated stays
 //     current.
-//   - An opinion that is open or agreed is requested again only if a value or document that was sent with it has
+//   - An opinion that is open or agreed is requested again only if a value or document that the office has seen has
 //     changed, if its objection stands, or if the officer names another unit. A child case with a procedure file of its
 //     own is always requested again.
-//   - An objection stands until a later request of the same name ends with the outcome done. A timeout or a recall does
-//     not clear it, nor does the agreement of another unit that was asked before the objection came. Guards see a
-//     standing objection instead of the current request, except the guards of a transition that fires when any child
-//     ends.
+//   - A new answer replaces the values of the old answer. A field for which it has no value goes back to what it was
+//     before the request was first answered. Silence and a recall change nothing.
+//   - An objection stands until a later request of the same name ends with the outcome done. A timeout, a recall or a
+//     transfer does not clear it, nor does the agreement of another unit that was asked before the objection came.
+//     Guards see a standing objection instead of the current request, except the guards of a transition that fires
+//     when any child ends.
 //   - An office whose objection stands is asked again whenever a state opens a request of that name, even if the
 //     request's condition is false.
 //   - A case with a standing objection cannot be voided, or migrate to a version that lacks the request's name.
@@ -74,7 +77,7 @@ func (d *decider) asks(ch *procedure.Child, choice unitChoice) (bool, error) {
 }
 
 // hasSameQuestion reports whether a new request for another office's opinion would only repeat the previous request.
-// That is so if the previous request is still open or was agreed to, the values and documents to send are unchanged,
+// That is so if the previous request is still open or was agreed to, what the office has seen is unchanged,
 // and the officer has not chosen a different unit.
 func (d *decider) hasSameQuestion(declared *procedure.Child, choice unitChoice) bool {
 	current := casefile.CurrentAmong(d.c.Children, declared.Name)
@@ -96,11 +99,56 @@ func (d *decider) hasSameQuestion(declared *procedure.Child, choice unitChoice) 
 		return false
 	}
 
+	if isAtHome && !choice.isRepeatedWait && d.hasChangedInSight(current) {
+		return false
+	}
+
 	var again journal.ChildRequest
 	d.passToChild(&again, declared)
 	isSameValue := func(a, b journal.FieldValue) bool { return a.Input() == b.Input() }
 	hasSameValues := slices.EqualFunc(again.Data, current.SentData, isSameValue)
 	return hasSameValues && slices.Equal(again.Documents, current.SentDocuments)
+}
+
+// hasChangedInSight reports whether the application has changed since request was sent to an office of this district, in
+// a value that the office could read without being sent it. Those are the values of the opening that are not personal,
+// apart from the fees. An office that was sent a document also reads the applicant's name, which the rules know only as
+// a personal text that the opening requires.
+func (d *decider) hasChangedInSight(request *casefile.Child) bool {
+	if d.m.Confidential || !d.rules().AsksAgainAfterChange() {
+		return false
+	}
+
+	return slices.ContainsFunc(d.m.Fields, func(field procedure.Field) bool {
+		isFee := field.Name == procedure.FeeDue || field.Name == procedure.FeePaid
+		isRequired := slices.Contains(d.m.Open.Needs, procedure.Need{Name: field.Name})
+		isName := isRequired && field.Type == procedure.String && len(request.SentDocuments) > 0
+		if (field.Personal && !isName) || isFee || !d.m.Open.AcceptsInput(field.Name) {
+			return false
+		}
+
+		none := &journal.FieldValue{}
+		seen, now := cmp.Or(journal.FindFieldValue(request.Seen.Data, field.Name), none), cmp.Or(d.facts.FieldValue(field.Name), none)
+		return seen.Value != now.Value || seen.Commitment != now.Commitment
+	})
+}
+
+// takeBackOldAnswer adds to e, which records the end of child, the values that undo an earlier answer to the same
+// request, for each field to which the new answer gives no value.
+func (d *env) takeBackOldAnswer(e *journal.Entry, child *casefile.Child) {
+	hasOutcome := e.Child.Outcome == procedure.Done || e.Child.Outcome == procedure.Refused
+	isAnswer := hasOutcome && !e.IsSilence && e.Child.Event == ""
+	if !isAnswer || !d.c.IsCurrent(child) || !d.rules().ReplacesAnswers() {
+		return
+	}
+
+	for _, pair := range returnedFields(d.m, child) {
+		before, isFromRequest := d.c.BeforeAnswer(child.Name, pair.To)
+		present := cmp.Or(journal.FindFieldValue(d.c.Data, pair.To), &journal.FieldValue{Name: pair.To})
+		if isFromRequest && *present != before && journal.FindFieldValue(e.Data, pair.To) == nil {
+			e.Data = casefile.Upsert(e.Data, pair.To, before, casefile.NameOfFieldValue)
+		}
+	}
 }
 
 // unitsToAsk returns the units that may receive a request. Normally these are all units that have the role ch.At. The
@@ -172,8 +220,7 @@ func (d *env) recallReplaced(e *journal.Entry, name string) {
 // text. An objection is resolved by asking the office again, so the new version must still declare the request that
 // drew the objection. Ad hoc (advisory) requests need no declaration, so they never prevent migration.
 func (d *env) objectionObstacle(to *procedure.Machine) i18n.Text {
-	for i := range d.c.Children {
-		ch := &d.c.Children[i]
+	for ch := range d.c.Requests {
 		if d.c.Objects(ch) && !ch.IsAdvisory() && !slices.ContainsFunc(to.States, ch.IsOpenedBy) {
 			return i18n.T("the request “%s” was answered with an objection that still applies, and the new version has no such request", ch.Name)
 		}

@@ -218,8 +218,15 @@ func (d *decider) correct(draft *journal.Entry) error {
 	if err := d.checkWaitStays(draft); err != nil {
 		return err
 	}
-	// The corrected values may select different time limits, so update each active timer. The current step's limit may
-	// be a share of the case's total time, such as one third.
+	if err := d.chooseLimitsAgain(draft); err != nil {
+		return err
+	}
+	return d.emitCorrection(draft)
+}
+
+// chooseLimitsAgain updates each active timer for the corrected values in draft, which may select another limit or date.
+func (d *decider) chooseLimitsAgain(draft *journal.Entry) error {
+	// The current step's limit may be a share of the case's total time, such as one third.
 	hasShare := slices.ContainsFunc(d.budget(sla.StepTimer).Limits, isShare)
 	for _, name := range d.activeTimers() {
 		if hasShare && name == sla.StepTimer { // a share depends on the total, so update it last
@@ -230,11 +237,9 @@ func (d *decider) correct(draft *journal.Entry) error {
 		}
 	}
 	if hasShare {
-		if err := d.chooseShareAgain(draft); err != nil {
-			return err
-		}
+		return d.chooseShareAgain(draft)
 	}
-	return d.emitCorrection(draft)
+	return nil
 }
 
 // checkWaitStays refuses a correction e that would shorten the time that the applicant was given to respond. This can

@@ -50,6 +50,9 @@ func (r route) hasNextStep() bool { return r.to != nil && !r.to.Final() }
 type unitChoice struct {
 	children    []ChildUnit // at most one unit is used for each child case
 	isAutomatic bool        // no person is making the transition, so use a default unit instead of asking
+	// isRepeatedWait is set if the engine takes the case back to wait for a missing opinion. That is no return, and may
+	// follow from a correction alone, so it asks no other office about values that it was not sent.
+	isRepeatedWait bool
 }
 
 // unitOf returns the unit that was chosen for the named child case, or "" if no unit was chosen.

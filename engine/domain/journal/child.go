@@ -129,6 +129,8 @@ type RequestChange struct {
 	Due calendar.Date
 	// Unit is the unit to ask for a declared request, or "" if the officer has not chosen a unit.
 	Unit string
+	// Limit is set instead of Due in a child case that gets a [ChildNotice.Limit].
+	Limit sla.Limit
 }
 
 // ChildNotice is the part of an entry that asks the engine to notify a child case. If neither Reopens nor Change is
@@ -141,6 +143,9 @@ type ChildNotice struct {
 	Change NoticeChange
 	// Due is the child's new due date after a resumption or an extension.
 	Due time.Time
+	// Limit is set if Change is [NoticeExtends], but nobody has granted more time: the values on which the child's limit
+	// depends have changed. It replaces [ChildRequest.Limit], and may end sooner.
+	Limit sla.Limit
 }
 
 // NoticeChange says how a parent case changes the timers of a child case. Its value is the event of the command that

@@ -76,15 +76,7 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 	}
 	c.tallies(16, &pred.Stops)
 	c.str(19, &pred.District) // tags 17 and 18 are retired
-	for i := 0; c.each(20, &pred.Objections, i); i++ {
-		objection := &pred.Objections[i]
-		c.str(1, &objection.Name)
-		c.str(2, &objection.District)
-		c.str(3, &objection.Unit)
-		c.instant(4, &objection.At)
-		c.str(5, &objection.ID)
-		c.end()
-	}
+	c.opinions(20, &pred.Objections)
 	for i := 0; c.each(21, &pred.Visits, i); i++ {
 		c.visit(&pred.Visits[i])
 		c.end()
@@ -98,7 +90,22 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 		c.end()
 	}
 	c.num(31, &pred.Paid)
+	c.opinions(32, &pred.Conditions)
 	c.endOptional()
+}
+
+func (c *codec) opinions(tag uint64, list *[]Opinion) {
+	for i := 0; c.each(tag, list, i); i++ {
+		opinion := &(*list)[i]
+		c.str(1, &opinion.Name)
+		c.str(2, &opinion.District)
+		c.str(3, &opinion.Unit)
+		c.instant(4, &opinion.At)
+		c.str(5, &opinion.ID)
+		c.str(6, &opinion.Procedure)
+		c.str(7, &opinion.State)
+		c.end()
+	}
 }
 
 func (c *codec) tallies(tag uint64, list *[]Tally) {

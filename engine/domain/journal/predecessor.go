@@ -47,7 +47,10 @@ type Predecessor struct {
 	EndedBy string
 	// Objections lists the objections of other offices that were still in force in the earlier case, one for each
 	// office. The list is never modified.
-	Objections []Objection
+	Objections []Opinion
+	// Conditions lists the agreements with a condition that were still in force, if the new case continues the same
+	// application. The list is never modified.
+	Conditions []Opinion
 	// EarlierCases lists the application's earlier cases, oldest first. Voided cases are left out. The list is never
 	// modified.
 	EarlierCases []EarlierCase
@@ -145,7 +148,7 @@ func (p *Predecessor) Previous() *EarlierCase {
 
 // ForOtherDistrict returns a copy of p, the snapshot of an earlier case, for a new case in another district, as after a
 // transfer. The copy omits the fields Unit, Officer and Excluded, which refer to the earlier district's staff. It keeps
-// Objections, because whoever decides the application must know of them.
+// Objections and Conditions, because whoever decides the application must know of them.
 //
 // [Opening.Follows] is not set across districts, so use EarlierCases to identify the earlier case.
 func (p *Predecessor) ForOtherDistrict() Predecessor {
@@ -201,15 +204,19 @@ func LeavesUnresolved(outcome procedure.Outcome) bool {
 	return false
 }
 
-// Objection records that another office, when asked for its opinion on an earlier case, objected. It omits the office's
-// reason, which may contain personal data.
-type Objection struct {
+// Opinion records that another office, when asked about an earlier case, objected or set a condition. It omits the
+// office's words, which may contain personal data.
+type Opinion struct {
 	// ID is the id of the child case in which the office gave its opinion.
 	ID string
 	// Name is the name that the earlier case's procedure gave to the request for the opinion.
 	Name string
 	// District and Unit identify the office that was asked. Unit is "" if the request named no unit.
 	District, Unit string
-	// At is when the office objected.
+	// At is when the office answered.
 	At time.Time
+	// Procedure is the child case's procedure, and State is the state in which it ended. They are set only if the opinion
+	// was given on the same application, as before a transfer. It then binds the new case like an answer of its own. An
+	// objection to an application that is filed again is only a warning.
+	Procedure, State string
 }

@@ -82,7 +82,7 @@ func (a *audit) mayLackEntry(district string, delivered time.Time) bool {
 // child must not have backdated the change.
 func sendsChange(sent *journal.Entry, child string, recorded *journal.Entry) bool {
 	hasNotice := slices.ContainsFunc(sent.Notices, func(notice journal.ChildNotice) bool {
-		return notice.ID == child && notice.Change == recorded.Change()
+		return notice.ID == child && notice.Change == recorded.Change() && notice.Limit == recorded.Request.Limit
 	})
 	isBackdated := recorded.EffectiveAt().Before(record.SentAt(sent, recorded.Change()))
 	return hasNotice && !isBackdated && sent.Request.Due == recorded.Request.Due

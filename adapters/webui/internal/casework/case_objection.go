@@ -41,7 +41,10 @@ func offerRefusal(page *CasePage, c *view.CaseDetail) {
 	}
 }
 
-// objectionButton returns the link that a list shows in place of the next action, if another office has objected.
-func objectionButton(req *ui.Request, c *view.ListedCase) *ui.TransitionButton {
+// readFirstButton returns the link that a list shows in place of the next action; see [view.ListedCase.MustBeRead].
+func readFirstButton(req *ui.Request, c *view.ListedCase) *ui.TransitionButton {
+	if !c.ObjectionStands {
+		return &ui.TransitionButton{Title: req.Tr("Read the condition"), FormURL: ui.CaseURL(c.Number)}
+	}
 	return &ui.TransitionButton{Title: req.Tr("Read the objection"), FormURL: ui.CaseURL(c.Number)}
 }

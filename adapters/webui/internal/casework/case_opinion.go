@@ -55,8 +55,8 @@ func addApplicationValues(req *ui.Request, page *CasePage, c *view.CaseDetail) e
 
 // conditionNotes returns what other offices wrote when they agreed, so that it is read before the case is decided.
 func conditionNotes(req *ui.Request, c *view.CaseDetail) (notes []objectionNote) {
-	for _, child := range c.Children {
-		if child.Condition != "" && !child.Replaced {
+	for _, child := range slices.Concat(c.EarlierConditions, c.Children) {
+		if child.ConditionStands {
 			files := fileLinks(req, c, child.AnswerFiles)
 			notes = append(notes, objectionNote{Title: child.Agreement, Words: child.Condition, Files: files})
 		}

@@ -113,60 +113,6 @@ func (c *Case) childNumber(i int) string {
 	return c.Number + "." + mark + strconv.Itoa(i+1)
 }
 
-// EarlierObjection finds an earlier objection by the office that is now being asked for its opinion. The receiver c is
-// the child case that asks for the opinion. If the parent asked the same office before and got an objection that is
-// still in force, EarlierObjection returns that earlier request. Otherwise it returns nil.
-func (c *Case) EarlierObjection(parent *casefile.Case) *casefile.Child {
-	at := slices.IndexFunc(parent.Children, func(ch casefile.Child) bool { return ch.ID == c.File.ID })
-	if at < 0 || parent.Children[at].IsDropped() {
-		return nil
-	}
-
-	own := &parent.Children[at]
-	for _, earlier := range slices.Backward(parent.Children[:at]) {
-		isSameOffice := earlier.Name == own.Name && earlier.District == own.District && earlier.Unit == own.Unit
-		if isSameOffice && parent.Objects(&earlier) {
-			return &earlier
-		}
-	}
-	return nil
-}
-
-// OwnObjection returns a reminder for an office that is asked for its opinion again after objecting. The reminder says
-// that the objection is still in force, and that agreeing now lifts it. earlier is the child case in which the office
-// objected, and number is that case's public number.
-func (c *Case) OwnObjection(earlier *casefile.Child, number string) view.Child {
-	day := c.dayOf(earlier.EndedAt)
-	return view.Child{
-		ID:              earlier.ID,
-		Name:            earlier.Name,
-		Title:           c.UnitTitle(c.File.Assignee.Unit),
-		District:        earlier.District,
-		ObjectionStands: true,
-		Objection:       c.tr("This office objected on %s, in request %s. That objection still stands; agreeing now withdraws it.", day, number),
-	}
-}
-
-// InheritedObjection describes an objection to an earlier case that c continues, as after a transfer. district is the
-// title of the objecting office's district. earlier is that case, with its personal values if the reader may see the
-// office's reason, or nil if it cannot be read.
-func (c *Case) InheritedObjection(objection journal.Objection, district string, earlier *Case) view.Child {
-	doc := view.Child{
-		ID: objection.ID, Name: objection.Name, Title: c.Machine.RequestTitle(objection.Name).In(c.Lang),
-		District: objection.District, DistrictTitle: district, ObjectionStands: true,
-	}
-	if earlier != nil {
-		child := earlier.File.Child(objection.ID)
-		doc.Title = earlier.objector(child, district)
-		doc.ObjectionReason = earlier.reasons()[child.EndedSeq]
-	}
-	if objection.District != c.File.District && doc.Title != district {
-		doc.Title += " (" + district + ")"
-	}
-	doc.Objection = c.tr("%s objected to the earlier case on %s, and did not withdraw the objection.", doc.Title, c.dayOf(objection.At))
-	return doc
-}
-
 // dayOf formats the date of the given time in the district's time zone.
 func (c *Case) dayOf(at time.Time) string {
 	return c.Calendar().Zone().FormatDate(c.Calendar().DateOf(at))
@@ -248,6 +194,9 @@ func (c *Case) followingAction(entry *journal.Entry) string {
 		return c.tr("the parent case has resumed")
 	}
 
+	if entry.Request.Due == 0 {
+		return c.tr("the time to answer has changed with the application's details")
+	}
 	day := c.Calendar().Zone().FormatDate(entry.Request.Due)
 	return c.tr("the parent case has extended the time to answer until %s", day)
 }

@@ -2,8 +2,10 @@ package presenter
 
 import (
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -29,11 +31,91 @@ func (c *Case) classifyForOpinions(doc *view.Option, transition *procedure.Trans
 	}
 }
 
-// AddCondition adds to doc, the description of child, what the office wrote when it agreed. It does nothing if
-// c.Private has no such words. doc.DistrictTitle must be set.
+// AddCondition adds to doc, the description of child, what the office wrote when it agreed, and whether that still
+// stands. doc.DistrictTitle must be set.
 func (c *Case) AddCondition(doc *view.Child, child *casefile.Child) {
-	if words := c.reasons()[child.EndedSeq]; words != "" && child.IsAnswer(procedure.Done) {
-		doc.Agreement = c.tr("%s agreed on %s, and wrote:", c.objector(child, doc.DistrictTitle), c.dayOf(child.EndedAt))
-		doc.Condition = words
+	doc.ConditionStands = c.File.SetsCondition(child)
+	if child.IsAnswer(procedure.Done) {
+		c.describeAgreement(doc, c.objector(child, doc.DistrictTitle), child.EndedAt, c.reasons()[child.EndedSeq])
 	}
+}
+
+// describeAgreement sets doc.Agreement and doc.Condition. words is "" if there are none, or if they cannot be read.
+func (c *Case) describeAgreement(doc *view.Child, office string, at time.Time, words string) {
+	doc.Condition = words
+	switch {
+	case words != "":
+		doc.Agreement = c.tr("%s agreed on %s, and wrote:", office, c.dayOf(at))
+	case doc.ConditionStands:
+		doc.Agreement = c.tr("%s agreed on %s, with a condition that cannot be shown here.", office, c.dayOf(at))
+	}
+}
+
+// EarlierAnswer finds the standing objection or condition of the office that is now asked for its opinion in the child
+// case c. It returns the request in which the office answered before, or nil.
+func (c *Case) EarlierAnswer(parent *casefile.Case) (found *casefile.Child) {
+	own := parent.Child(c.File.ID)
+	if own == nil || own.IsDropped() {
+		return nil
+	}
+
+	for earlier := range parent.Requests {
+		if earlier == own {
+			break
+		}
+		isSameOffice := earlier.Name == own.Name && earlier.District == own.District && earlier.Unit == own.Unit
+		if isSameOffice && (parent.Objects(earlier) || parent.SetsCondition(earlier)) {
+			found = earlier
+		}
+	}
+	return found
+}
+
+// OwnAnswer returns a reminder for an office that is asked again while its objection or condition stands. earlier is the
+// child case in which the office answered, and number is that case's public number.
+func (c *Case) OwnAnswer(earlier *casefile.Child, number string) view.Child {
+	doc := view.Child{ID: earlier.ID, Name: earlier.Name, Title: c.UnitTitle(c.File.Assignee.Unit), District: earlier.District}
+	day := c.dayOf(earlier.EndedAt)
+	if earlier.Outcome == procedure.Done {
+		doc.ConditionStands = true
+		doc.Agreement = c.tr("This office agreed on %s with a condition, in request %s. A new answer replaces it, so repeat the condition if it still applies.", day, number)
+		return doc
+	}
+
+	doc.ObjectionStands = true
+	doc.Objection = c.tr("This office objected on %s, in request %s. That objection still stands; agreeing now withdraws it.", day, number)
+	return doc
+}
+
+// InheritedObjection describes an objection to an earlier case that c continues, as after a transfer. district is the
+// title of the objecting office's district. earlier is that case, with its personal values if the reader may see the
+// office's reason, or nil if it cannot be read.
+func (c *Case) InheritedObjection(objection journal.Opinion, district string, earlier *Case) view.Child {
+	doc, words := c.inheritedOpinion(objection, district, earlier)
+	doc.ObjectionStands, doc.ObjectionReason = true, words
+	doc.Objection = c.tr("%s objected to the earlier case on %s, and did not withdraw the objection.", doc.Title, c.dayOf(objection.At))
+	return doc
+}
+
+// InheritedCondition is like [Case.InheritedObjection], for a condition.
+func (c *Case) InheritedCondition(condition journal.Opinion, district string, earlier *Case) view.Child {
+	doc, words := c.inheritedOpinion(condition, district, earlier)
+	doc.ConditionStands = true
+	c.describeAgreement(&doc, doc.Title, condition.At, words)
+	return doc
+}
+
+func (c *Case) inheritedOpinion(opinion journal.Opinion, district string, earlier *Case) (doc view.Child, words string) {
+	doc = view.Child{
+		ID: opinion.ID, Name: opinion.Name, Title: c.Machine.RequestTitle(opinion.Name).In(c.Lang),
+		District: opinion.District, DistrictTitle: district,
+	}
+	if earlier != nil {
+		child := earlier.File.Child(opinion.ID)
+		doc.Title, words = earlier.objector(child, district), earlier.reasons()[child.EndedSeq]
+	}
+	if opinion.District != c.File.District && doc.Title != district {
+		doc.Title += " (" + district + ")"
+	}
+	return doc, words
 }

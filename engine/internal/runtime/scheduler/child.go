@@ -321,7 +321,7 @@ func (co *Relay) notifyChild(ctx context.Context, msg *Message, notice *journal.
 	case notice.Change != "":
 		cmd.Event = string(notice.Change)
 		cmd.SentAt = record.SentAt(&msg.Entry, notice.Change)
-		cmd.Request.Due = msg.Entry.Request.Due
+		cmd.Request.Due, cmd.Request.Limit = msg.Entry.Request.Due, notice.Limit
 	case notice.Reopens:
 		cmd.Event = journal.EventParentReopened
 		if err := co.Cases.Send(ctx, child, cmd, msg.Entry.At, nil); err != nil {

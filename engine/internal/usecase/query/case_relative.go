@@ -50,12 +50,12 @@ func (c reader) askingOffice(ctx context.Context, described *presenter.Case) (st
 	return "", nil
 }
 
-// objectionOfEarlierRound returns an office's earlier objection to a case, as a reminder when the office is asked for
-// its opinion on that case again. Each request for an opinion is a child case, and described is the new request.
+// answerOfEarlierRound returns an office's earlier objection or condition, as a reminder when the office is asked for
+// its opinion on the case again. Each request for an opinion is a child case, and described is the new request.
 //
 // The result describes the earlier request, and reveals nothing else about the parent case. It is nil unless the same
-// office objected and its objection still stands.
-func (c reader) objectionOfEarlierRound(ctx context.Context, described *presenter.Case) (*view.Child, error) {
+// office gave that answer, and it still stands.
+func (c reader) answerOfEarlierRound(ctx context.Context, described *presenter.Case) (*view.Child, error) {
 	// The reminder is for an officer who is about to answer, so an ended request does not need it. It is only advice,
 	// so return nil and no error if a related case is unreachable, missing or damaged.
 	ref := described.File.Parent
@@ -71,11 +71,11 @@ func (c reader) objectionOfEarlierRound(ctx context.Context, described *presente
 		return nil, err
 	}
 
-	objection := described.EarlierObjection(parent.Case)
-	if objection == nil {
+	answer := described.EarlierAnswer(parent.Case)
+	if answer == nil {
 		return nil, nil
 	}
-	earlier, err := c.LoadCase(ctx, record.CaseKey(objection.District, objection.ID))
+	earlier, err := c.LoadCase(ctx, record.CaseKey(answer.District, answer.ID))
 	if errors.Is(err, errs.ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
 		return nil, nil
 	}
@@ -83,7 +83,7 @@ func (c reader) objectionOfEarlierRound(ctx context.Context, described *presente
 		return nil, err
 	}
 
-	return new(described.OwnObjection(objection, earlier.Number)), nil
+	return new(described.OwnAnswer(answer, earlier.Number)), nil
 }
 
 // addParentAndChildren adds a case's child cases to doc. If the case is itself a child, it also adds who requested the
@@ -100,13 +100,14 @@ func (c reader) addParentAndChildren(ctx context.Context, doc *view.CaseDetail, 
 	doc.Question = question
 	doc.QuestionNote = whyNot.In(described.Lang)
 
-	c.addInheritedObjections(ctx, doc, described)
-	objection, err := c.objectionOfEarlierRound(ctx, described)
-	if err != nil {
+	c.addInheritedOpinions(ctx, doc, described)
+	switch earlier, err := c.answerOfEarlierRound(ctx, described); {
+	case err != nil:
 		return err
-	}
-	if objection != nil {
-		doc.EarlierObjections = append(doc.EarlierObjections, *objection)
+	case earlier != nil && earlier.ObjectionStands:
+		doc.EarlierObjections = append(doc.EarlierObjections, *earlier)
+	case earlier != nil:
+		doc.EarlierConditions = append(doc.EarlierConditions, *earlier)
 	}
 
 	// Treat a parent in an unreachable district as not visible.
@@ -330,7 +331,7 @@ func (c reader) addFollowers(ctx context.Context, doc *view.CaseDetail, key stor
 	// EarlierObjections names the offices that objected to the followed case. Clear it if that case is missing or
 	// hidden from the caller.
 	if doc.Follows != nil && doc.Numbers[*doc.Follows] == "" {
-		doc.EarlierObjections = []view.Child{}
+		doc.EarlierObjections, doc.EarlierConditions = []view.Child{}, nil
 	}
 	return nil
 }

@@ -261,31 +261,37 @@ func isTransitionInput(m *procedure.Machine, document string) bool {
 	return false
 }
 
-// addInheritedObjections adds to doc the objections that have followed an undecided case here from its earlier cases.
-func (c reader) addInheritedObjections(ctx context.Context, doc *view.CaseDetail, described *presenter.Case) {
+// addInheritedOpinions adds to doc the objections and conditions that have followed the application here from its
+// earlier cases. An objection matters only until the decision, but a condition is part of the result.
+func (c reader) addInheritedOpinions(ctx context.Context, doc *view.CaseDetail, described *presenter.Case) {
 	for _, objection := range described.File.Objections() {
 		if doc.Ended == nil && doc.Decided == nil && described.File.Child(objection.ID) == nil {
-			district := c.TitleOf(ctx, objection.District).In(c.Lang)
-			earlier := c.caseObjectedTo(ctx, described, objection)
+			district, earlier := c.TitleOf(ctx, objection.District).In(c.Lang), c.caseThatAsked(ctx, described, objection)
 			doc.EarlierObjections = append(doc.EarlierObjections, described.InheritedObjection(objection, district, earlier))
+		}
+	}
+	for _, condition := range described.File.Conditions() {
+		if described.File.Child(condition.ID) == nil {
+			district, earlier := c.TitleOf(ctx, condition.District).In(c.Lang), c.caseThatAsked(ctx, described, condition)
+			doc.EarlierConditions = append(doc.EarlierConditions, described.InheritedCondition(condition, district, earlier))
 		}
 	}
 }
 
-// caseObjectedTo reads the earlier case to which an office objected. Whoever decides the application must know the
+// caseThatAsked reads the earlier case on which an office gave opinion. Whoever decides the application must know the
 // office's reason, so it is loaded for the staff who may read the later case, unless that is confidential. The result
 // is nil if the earlier case cannot be read, because an outage must not make the later case unreadable.
-func (c reader) caseObjectedTo(ctx context.Context, later *presenter.Case, objection journal.Objection) *presenter.Case {
-	if !c.Answers(ctx, objection.District) {
+func (c reader) caseThatAsked(ctx context.Context, later *presenter.Case, opinion journal.Opinion) *presenter.Case {
+	if !c.Answers(ctx, opinion.District) {
 		return nil
 	}
-	answer, err := c.LoadCase(ctx, record.CaseKey(objection.District, objection.ID))
+	answer, err := c.LoadCase(ctx, record.CaseKey(opinion.District, opinion.ID))
 	if err != nil || !c.Answers(ctx, answer.Parent.District) {
 		return nil
 	}
 	key := record.CaseKey(answer.Parent.District, answer.Parent.Case)
 	earlier, err := c.Read.Case(ctx, key)
-	if err != nil || earlier.File.Child(objection.ID) == nil {
+	if err != nil || earlier.File.Child(opinion.ID) == nil {
 		return nil
 	}
 
