@@ -10,12 +10,14 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/internal/test/generate"
 )
 
 // For the notation of times and commands, see world_test.go.
@@ -34,6 +36,30 @@ func TestRandomCasesOfShippedProceduresSatisfyDeciderInvariants(t *testing.T) {
 	})
 }
 
+func TestRandomCasesOfRandomProceduresSatisfyDeciderInvariants(t *testing.T) {
+	rapid.Check(t, func(r *rapid.T) {
+		drawn := generate.NewProcedure(r, generate.Choices{"confidential": "no"})
+		m, _, problems := source.Procedure(generate.Name+".yaml", []byte(drawn.Text), drawn.File)
+		if m == nil {
+			r.Fatal(problems)
+		}
+
+		h := newHistory(m, weekdays(t), timeline(t, everyRole(m)))
+		if h.wander(r, t); h.c.Started() {
+			h.checkLaws(r, t)
+		}
+	})
+}
+
+// newHistory returns the history of a case of m before its first step.
+func newHistory(m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline) *history {
+	fresh := func() *world {
+		c := &casefile.Case{ID: "case-1", District: "d1", Parent: journal.CaseRef{Case: "case-0", District: "d1"}}
+		return &world{m: m, cal: cal, org: org, c: c}
+	}
+	return &history{world: fresh(), fresh: fresh}
+}
+
 // onTheCatalogue checks a property on new cases of each shipped procedure. It runs a
 // fifth of the usual checks for each, because they are many and alike.
 func onTheCatalogue(t *testing.T, property func(*rapid.T, *history)) {
@@ -43,13 +69,7 @@ func onTheCatalogue(t *testing.T, property func(*rapid.T, *history)) {
 		t.Run(m.Name, func(t *testing.T) {
 			org := timeline(t, everyRole(m))
 			cal := weekdays(t)
-			rapid.Check(t, func(r *rapid.T) {
-				fresh := func() *world {
-					c := &casefile.Case{ID: "case-1", District: "d1", Parent: journal.CaseRef{Case: "case-0", District: "d1"}}
-					return &world{m: m, cal: cal, org: org, c: c}
-				}
-				property(r, &history{world: fresh(), fresh: fresh})
-			})
+			rapid.Check(t, func(r *rapid.T) { property(r, newHistory(m, cal, org)) })
 		})
 	}
 }

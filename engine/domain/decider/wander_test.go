@@ -1,7 +1,6 @@
 package decider
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -9,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/internal/test/generate"
 )
 
 // drawTransition draws a command that somebody may send now, with all the input that it needs. It draws a sweep if
@@ -90,24 +90,8 @@ func (h *history) give(r *rapid.T, cmd *Command, name string, now time.Time) {
 		cmd.Documents = append(cmd.Documents, journal.Document{Name: name, Commitment: committed(name)})
 		return
 	}
-	g := journal.Input{Name: name}
-	days := time.Duration(rapid.IntRange(-1, 20).Draw(r, name)) * 24 * time.Hour
-	switch f.Type {
-	case procedure.Integer, procedure.Money:
-		g.Text = fmt.Sprint(rapid.IntRange(0, 20).Draw(r, name))
-	case procedure.Boolean:
-		g.Text = fmt.Sprint(rapid.Bool().Draw(r, name))
-	case procedure.Date:
-		g.Text = now.Add(days).In(local).Format(time.DateOnly)
-	case procedure.Instant:
-		g.Text = now.Add(days).Format(time.RFC3339)
-	case procedure.Enum:
-		g.Text = rapid.SampledFrom(f.Values).Draw(r, name)
-	case procedure.PersonalNumber:
-		g.Text = "001200000001"
-	default:
-		g.Text = "text"
-	}
+	drawn := generate.Field{Name: name, Type: f.Type, Choices: f.Values, Min: f.Min, Max: f.Max}
+	g := journal.Input{Name: name, Text: generate.Value(r, drawn, now.In(local))}
 	if f.Personal {
 		g.Commitment = committed(g.Text)
 	}

@@ -1,0 +1,198 @@
+package twins
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/test/generate"
+	"github.com/motcua/motcua/engine/view"
+)
+
+type input = map[string]any
+
+// application draws what an applicant hands in.
+func (w *world) application() engine.Opening {
+	opening := engine.Opening{Procedure: generate.Name, Command: engine.Command{Actor: "an"}}
+	offered, err := w.in(east).OpeningOptions(w.r.Context(), opening)
+	w.must(err)
+	w.openingForm = offered.Options[0].Form
+	opening.Input = w.fill(w.openingForm)
+	return opening
+}
+
+// with returns a copy of opening in which field has another value.
+func with(opening engine.Opening, field, value string) engine.Opening {
+	opening.Input = maps.Clone(opening.Input)
+	opening.Input[field] = value
+	return opening
+}
+
+// fill draws a value for each required field of a form, and for some of the procedure's optional fields.
+func (w *world) fill(form view.Form) input {
+	given := input{}
+	for _, field := range form {
+		isOffered := slices.Contains([]string{
+			"floors", "kind", "hearing", "street", "tax", "amount", "plan", engine.KeyReason, procedure.FeePaid,
+		}, field.Name)
+		isNeeded := field.Required || field.IsAwaited
+		if isNeeded || (isOffered && rapid.Bool().Draw(w.r, "give "+field.Name)) {
+			given[field.Name] = w.value(field)
+		}
+	}
+	return given
+}
+
+func (w *world) value(field view.FormField) string {
+	switch {
+	case field.IsDocument():
+		return engine.OnPaper
+	case field.Name == procedure.FeePaid && field.FeeDue != "":
+		return field.FeeDue
+	}
+
+	drawn := generate.Field{Name: field.Name, Type: field.ValueType, Min: field.Min, Max: field.Max}
+	if field.Format == view.DateFormat {
+		drawn.Type = procedure.Date
+	}
+	for _, choice := range field.Choices {
+		drawn.Choices = append(drawn.Choices, choice.Value)
+	}
+	return generate.Value(w.r, drawn, w.now)
+}
+
+// openingFields are the values of an application that a story may get wrong.
+var openingFields = []string{"floors", "kind", "born", "noticed", "hearing", "seen_at"}
+
+// otherValue draws one of the application's fields, and a value for it.
+func (w *world) otherValue() (field, value string) {
+	field = rapid.SampledFrom(openingFields).Draw(w.r, "field")
+	return field, w.value(*w.openingForm.Field(field))
+}
+
+// play tells a short story, in which the same things happen to each of the cases. After each step it calls agree, and
+// stops if that returns false. It reports whether the story ran to its end.
+func (w *world) play(agree func() bool, cases ...string) bool {
+	for range rapid.IntRange(0, 7).Draw(w.r, "steps") {
+		if !w.step(cases...) || !agree() {
+			return false
+		}
+	}
+	return true
+}
+
+// step makes one thing happen to each of the cases. It is drawn from what the first of them offers. step reports whether
+// all the cases took it alike.
+func (w *world) step(cases ...string) bool {
+	kinds := []string{"onward", "wait", "work", "onward", "correct", "onward", "wait", "onward", "work", "day off"}
+	return w.stepOf(kinds, cases...)
+}
+
+// stepOf is like step, but draws from the given kinds of step.
+func (w *world) stepOf(kinds []string, cases ...string) bool {
+	switch rapid.SampledFrom(kinds).Draw(w.r, "step") {
+	case "onward":
+		return w.onward(cases...)
+	case "work":
+		return w.act(w.showAll(cases), isWork)
+	case "correct":
+		field, value := w.otherValue()
+		return alike(cases, func(number string) bool { return w.correct(number, engine.Correct, input{field: value}) })
+	case "day off":
+		w.closeOn(calendar.DateOf(w.now.Date()) + calendar.Date(rapid.IntRange(-2, 8).Draw(w.r, "day")))
+	default:
+		w.wait()
+	}
+	return true
+}
+
+func (w *world) wait() {
+	hours := rapid.SampledFrom([]int{1, 7, 24, 24, 3 * 24, 7 * 24, 20 * 24}).Draw(w.r, "hours")
+	w.advance(w.now.Add(time.Duration(hours) * time.Hour))
+}
+
+func (w *world) closeOn(day calendar.Date) {
+	w.logf("closed on %s", day)
+	closure := admin.Closure{Districts: w.districts, From: day, Reason: i18n.Verbatim("Storm")}
+	_, err := admin.For(w.Operator()).CloseDays(w.r.Context(), closure)
+	w.must(err)
+	w.advance(w.now.Add(time.Minute))
+}
+
+// onward has each open request answered. If there is none, it takes the cases one step towards their result, or from the
+// signer's desk perhaps back.
+func (w *world) onward(cases ...string) bool {
+	shown := w.showAll(cases)
+	requests := openRequests(shown[0])
+	if len(requests) == 0 {
+		return w.act(shown, func(o *view.Option) bool {
+			return o.Onward || slices.Contains([]string{"send_back", "supplied", "compared", "paid", engine.Resume}, o.Event)
+		})
+	}
+
+	isAlike := true
+	for _, name := range slices.Sorted(maps.Keys(requests)) {
+		var children []*view.CaseDetail
+		for _, c := range shown {
+			if id := openRequests(c)[name]; id != "" {
+				children = append(children, w.show(id))
+			}
+		}
+		isAlike = w.act(children, isTransition) && len(children) == len(cases) && isAlike
+	}
+	return isAlike
+}
+
+// openRequests maps the name of each request that c is waiting for to the ID of its child case.
+func openRequests(c *view.CaseDetail) map[string]string {
+	requests := map[string]string{}
+	for _, child := range c.Children {
+		if child.State == nil && !child.Replaced && c.Ended == nil {
+			requests[child.Name] = child.ID
+		}
+	}
+	return requests
+}
+
+func isTransition(o *view.Option) bool { return !o.Builtin && o.Event != "recall" }
+
+// isWork accepts the transitions that leave a case open, and the built-in commands that change its course.
+func isWork(o *view.Option) bool {
+	builtins := []string{engine.TakeBack, engine.Resume, engine.AskRequest, engine.RecallRequest, engine.Claim}
+	return (isTransition(o) && len(o.Ends) == 0) || slices.Contains(builtins, o.Event)
+}
+
+// act draws a command that the first of the cases offers and that keep accepts, and sends it to each of them. It reports
+// whether they all accepted it, or all refused it.
+func (w *world) act(cases []*view.CaseDetail, keep func(*view.Option) bool) bool {
+	options := slices.DeleteFunc(slices.Clone(cases[0].Next), func(o view.Option) bool { return !keep(&o) })
+	if len(options) == 0 {
+		return true
+	}
+	option := options[rapid.IntRange(0, len(options)-1).Draw(w.r, "option")]
+	given := w.fill(option.Form)
+	return alike(cases, func(c *view.CaseDetail) bool { return w.do(&c.Case, option.Event, given) })
+}
+
+// alike calls do for each of the cases, and reports whether all the results are equal.
+func alike[T any](cases []T, do func(T) bool) bool {
+	results := map[bool]bool{}
+	for _, c := range cases {
+		results[do(c)] = true
+	}
+	return len(results) == 1
+}
+
+func (w *world) showAll(cases []string) (shown []*view.CaseDetail) {
+	for _, number := range cases {
+		shown = append(shown, w.show(number))
+	}
+	return shown
+}

@@ -1,0 +1,85 @@
+package twins
+
+import (
+	"slices"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/test/generate"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// A case that is transferred keeps whatever bars its result or warns its signer, like one that stays: the objections and
+// conditions of other offices, the reasons in its history, and its values.
+//
+// The intended differences are in cases.md: the new case starts at the first step, with new time limits and requests.
+func TestTransfer(t *testing.T) { law(transferLaw).check(t) }
+
+func transferLaw(r *rapid.T, isPlanted bool) string {
+	w := newWorld(r, generate.Choices{"confidential": "no", "internal": "no"}, west)
+	application := w.application()
+	stayer, leaver := w.open(east, application), w.open(east, application)
+	for range rapid.IntRange(0, 2).Draw(r, "start") { // so that many cases have an answer
+		w.onward(stayer, leaver)
+	}
+	w.play(func() bool { return true }, stayer, leaver)
+
+	if !w.do(&w.show(leaver).Case, engine.Transfer, input{engine.KeyDistrict: west, engine.KeyReason: "Yours"}) {
+		return ""
+	}
+	arrived := w.show(leaver).TransferredTo.Number
+	if isPlanted { // the bug is a transfer that takes only the application along
+		arrived = w.open(west, application)
+	}
+
+	want := w.factsOf(stayer).only("value", "word")
+	found := differences(want, w.factsOf(arrived).only("value", "word"))
+
+	// The offices that have spoken say no more, and the others agree. That changes no office's word.
+	for range 6 {
+		c := w.show(arrived)
+		for name, id := range openRequests(c) {
+			if want["word "+name] == "" {
+				w.do(&w.show(id).Case, "agree", nil)
+			}
+		}
+		if len(openRequests(c)) > 0 {
+			w.advance(w.now.AddDate(0, 0, 12))
+		}
+		w.act(w.showAll([]string{arrived}), func(o *view.Option) bool { return o.Onward })
+	}
+	if slices.ContainsFunc(w.show(stayer).Children, func(c view.Child) bool { return c.ObjectionStands }) {
+		if state := w.show(arrived).State; state == "collect" || state == "done" {
+			found += "the result was signed against an objection\n"
+		}
+	}
+	return found + differences(want.only("word"), w.factsOf(arrived).only("word"))
+}
+
+// An application that is filed again has the values of one that is filed for the first time on that day. The replacement
+// of a voided case continues its application, and so has the values of one that was not voided.
+func TestRefiling(t *testing.T) { law(refilingLaw).check(t) }
+
+func refilingLaw(r *rapid.T, isPlanted bool) string {
+	w := newWorld(r, nil)
+	application := w.application()
+	twin, first := w.open(east, application), w.open(east, application)
+	w.wait()
+
+	isVoided := rapid.Bool().Draw(r, "void")
+	if isVoided && !w.correct(first, engine.Void, input{}) {
+		return ""
+	}
+	if !isVoided {
+		w.act(w.showAll([]string{first}), func(o *view.Option) bool { return o.Event == "withdraw" })
+		w.wait()
+	}
+	if isVoided == isPlanted { // the bug takes one kind of link for the other
+		twin = w.open(east, application)
+	}
+
+	application.Follows = first
+	return differences(w.factsOf(twin).only("value"), w.factsOf(w.open(east, application)).only("value"))
+}
