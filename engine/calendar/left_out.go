@@ -39,6 +39,22 @@ func (o LeftOut) Items() []string {
 // HasHolidays reports whether o includes [Holidays].
 func (o LeftOut) HasHolidays() bool { return strings.Contains(string(o), Holidays) }
 
+// LeavesNoDay reports whether o leaves out every day of an ordinary year, as "2 January to 1 January" does.
+func (o LeftOut) LeavesNoDay() bool {
+	first, last := DateOf(2025, time.January, 1), DateOf(2025, time.December, 31)
+	for day := first; day <= last; day++ {
+		covers := func(item string) bool {
+			days, isRange := parseDayRange(item)
+			// The range has begun if its next end comes before its next start.
+			return isRange && days.To.OnOrAfter(day) < days.From.OnOrAfter(day+1)
+		}
+		if !slices.ContainsFunc(o.Items(), covers) {
+			return false
+		}
+	}
+	return true
+}
+
 // Qualify returns limit, the text of a time limit, followed by the days that o leaves out, if there are any.
 func (o LeftOut) Qualify(limit i18n.Text) i18n.Text {
 	if o == "" {

@@ -196,6 +196,8 @@ var messages = map[string]i18n.Text{
 	"C95":              i18n.T("“{0}” and “{1}” can be triggered at the same moment, and the alphabetical order of their names then decides where the case goes; write one transition with choose"),
 	"C98":              i18n.T("the field “{0}” seems to be about a person; write “personal: true”, so that its values can be erased and stay out of audit copies, or “personal: false” to keep them in the journal for good"),
 	"C99":              i18n.T("{0} can be read in two ways; write {1} if you mean thousands, or {2} if you mean decimals"),
+	"C101":             i18n.T("not_counting leaves out every day of the year, so the limit would never end; write a range from its first day to its last, as in 24 December to 1 January"),
+	"C102":             i18n.T("no timer has started when a case is opened, so “{0}” is the same for every case; read it in a later transition, or compare “received” with a date"),
 	"L01":              i18n.T("documents can be requested more than once, but all defects must be listed in one notice (Decree 309/2026/NĐ-CP, art. 9); use one event with at_most: 1, or give the reason under legal.differs.one_supplement"),
 	"L02":              i18n.T("timer “{0}” does not warn officers in time to send an apology, which must be sent at least a day before the due date (Decree 61/2018/NĐ-CP, art. 19(9)); set warn_at to “1 working day before” or earlier, or give the reason under legal.differs.timely_apology"),
 	"L03":              i18n.T("a new date can be promised more than once, but only once is allowed (Decree 61/2018/NĐ-CP, art. 19(9)); apologise in one event with at_most: 1, or give the reason under legal.differs.one_new_date"),

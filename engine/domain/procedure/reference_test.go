@@ -16,7 +16,8 @@ func TestLanguageReferenceListsEveryDiagnosticCodeAndKeyword(t *testing.T) {
 	reference := string(b)
 	var want []string
 	for code := range messages {
-		want = append(want, "\n- "+code[:3])
+		code, _, _ = strings.Cut(code, " ")
+		want = append(want, "\n- "+code)
 	}
 	for _, root := range roots {
 		want = append(want, "\n- `"+root+".")

@@ -47,40 +47,6 @@ func Lint(
 	return machine, def, diags.sorted()
 }
 
-// CheckNew returns the errors that refuse only a new version: a negative fee (C78), a field that must say whether it is
-// personal (C98), and an ambiguous number (C99). [Parsed.Compile] accepts them, because earlier releases have published
-// such files.
-func (p *Parsed) CheckNew(file string) (diags Diagnostics) {
-	if negativeAmount.MatchString(p.Definition.Fee.EN) {
-		diags = append(diags, p.locate(file, procedure.Diagnostic{Code: "C78", Path: "fee"}))
-	}
-	for _, field := range p.Definition.Data {
-		if field.LacksPersonal() {
-			unmarked := procedure.Diagnostic{Code: "C98", Path: "data." + field.Name, Args: []string{field.Name}}
-			diags = append(diags, p.locate(file, unmarked))
-		}
-	}
-	for _, e := range p.reader.expressions {
-		for _, token := range stringOrNumber.FindAllString(e.source, -1) {
-			if !i18n.AmbiguousNumber(token, i18n.EN).IsZero() {
-				args := []string{token, strings.Replace(token, ".", "", 1), token + "0"}
-				diags = append(diags, p.locate(file, procedure.Diagnostic{Code: "C99", Path: e.path, Args: args}))
-			}
-		}
-	}
-	return diags.sorted()
-}
-
-// expression is a condition or a formula, with the path of its key.
-type expression struct{ path, source string }
-
-// stringOrNumber matches a quoted string of CEL, or else a number or a name.
-var stringOrNumber = regexp.MustCompile(`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[\w.]+`)
-
-// negativeAmount matches a fee such as "-5" or "-5.000 đồng". It does not match a longer text, in which the dash
-// may begin a list.
-var negativeAmount = regexp.MustCompile(`^[-−]\d[\d.,]* ?\pL*$`)
-
 // parsing wraps lookup, which returns a procedure's YAML file, in a function that returns the parsed file. That
 // function returns nil if lookup is nil or fails.
 func parsing(lookup func(name string) ([]byte, error)) func(name string) *Parsed {

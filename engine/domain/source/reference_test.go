@@ -58,7 +58,7 @@ func TestEachMistakeShownInLanguageReferenceTriggersItsDocumentedDiagnostic(t *t
 	permit := example(t, "The long form")
 	change := regexp.MustCompile("`([^`]*)` → `([^`]*)`(?: and a new line `([^`]*)`)?")
 	for _, item := range strings.Split(reference(t, "The checks"), "\n- ")[1:] {
-		code, text := item[:3], permit
+		code, text := item[:strings.IndexAny(item, ":,")], permit
 		if code == "C40" { // only a store can tell
 			continue
 		}
@@ -75,7 +75,7 @@ func TestEachMistakeShownInLanguageReferenceTriggersItsDocumentedDiagnostic(t *t
 			text = strings.Replace(text, c[1], c[2], 1)
 		}
 		_, _, diags := Lint(code, []byte(text), lookup)
-		isWarning := strings.HasPrefix(item[3:], ", a warning:")
+		isWarning := strings.HasPrefix(item[len(code):], ", a warning:")
 		if !slices.ContainsFunc(diags, func(f Diagnostic) bool { return f.Code == code && f.Warning == isWarning }) {
 			t.Errorf("%s\ngives:\n%s", item, formatDiagnostics(diags))
 		}
