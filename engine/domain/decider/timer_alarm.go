@@ -348,9 +348,16 @@ func (d *env) afterExpiry(trans *procedure.Transition) time.Time {
 
 // afterLimit returns the time at which an automatic transition such as "after 5 working days" is due. That is one
 // microsecond after the transition's time limit runs out. The limit is counted from the start of the current step,
-// excluding the step's pauses. The result is zero if trans has already fired, or if the limit has no due time.
+// excluding the step's pauses. The result is zero if the limit has no due time, or if trans has already fired.
+//
+// If the limit depends on a date, trans fires once for each date, so that a postponed hearing is announced again.
+// It does not fire again if both the new date and the limit have passed.
 func (d *decider) afterLimit(trans *procedure.Transition) (time.Time, error) {
-	if d.isUsed(trans.Event, "", time.Time{}) {
+	anchor := d.anchorOf(trans.After.Limit)
+	last := d.c.Fold.LastTry(trans.Event)
+	wasTried := last.Event != ""
+	hasMoved := !last.Due.IsZero() && !last.Due.Equal(anchor)
+	if wasTried && !hasMoved {
 		return time.Time{}, nil
 	}
 
@@ -359,7 +366,8 @@ func (d *decider) afterLimit(trans *procedure.Transition) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, err
 	}
-	if due.IsZero() {
+	isOver := calendar.Later(anchor, due).Before(d.c.Fold.NotBefore)
+	if due.IsZero() || (wasTried && isOver) {
 		return time.Time{}, nil
 	}
 	return due.Add(calendar.Tick), nil

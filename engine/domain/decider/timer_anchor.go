@@ -37,6 +37,14 @@ func (d *env) dateDue(limit sla.Limit, v procedure.Value) (time.Time, error) {
 	return d.valueDue(v, limit.Ending)
 }
 
+// anchorOf returns the end of the date on which limit depends in the case, or zero if there is no such date.
+func (d *env) anchorOf(limit sla.Limit) time.Time {
+	if timer := limit.ExpiryOf(); timer != "" {
+		return d.dueAfter(nil, timer)
+	}
+	return d.c.Value(limit.Field()).EndOfDay(d.cal)
+}
+
 // startDate returns the time from which a limit counts if its field has the value v, a date or an instant.
 func (d *env) startDate(v procedure.Value) time.Time {
 	if v.Type == procedure.Date {

@@ -160,7 +160,7 @@ func TestCorrectionDuringWaitLeavesItsRepeats(t *testing.T) {
 	w.doAll(t, "03 09:00 duc ask")
 	w.correctValue(t, "11 09:00", "announced=2026-02-18")
 	w.sweep(t, "2026-03-19 09:00")
-	if got, last := casefile.CountOf(w.c.EventCounts, "chase"), w.c.Fold.LastTried("chase"); got != 3 || last.Before(at("2026-03-19 00:00")) {
+	if got, last := casefile.CountOf(w.c.EventCounts, "chase"), w.c.Fold.LastTry("chase").At; got != 3 || last.Before(at("2026-03-19 00:00")) {
 		t.Errorf("%d reminders, the last at %v; want 3, the last at the end of 18 March", got, last)
 	}
 }

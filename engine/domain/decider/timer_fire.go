@@ -146,6 +146,9 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 
 	e := d.draftAlarm(trigger, journal.Moved)
 	d.describeTrigger(e, trigger)
+	if way.to == nil {
+		d.recordAnchor(e, trigger.transition)
+	}
 	e.IsSilence = d.endsInSilence(trigger, way.to)
 	// If the case is a request that times out unanswered, record how many suspensions, resumptions and extensions it
 	// has received from its parent case. The parent can then tell whether one arrived too late; see
@@ -250,6 +253,7 @@ func (d *decider) retractDeadline(passed *casefile.PassedDeadline) error {
 func (d *decider) skipTransition(a *alarm, reason journal.NotTakenReason) error {
 	e := d.draftAlarm(a, journal.NotTaken)
 	d.describeTrigger(e, a)
+	d.recordAnchor(e, a.transition)
 	e.Deadline.Reason = reason
 	return d.emit(e)
 }
@@ -271,5 +275,13 @@ func (d *env) describeTrigger(e *journal.Entry, a *alarm) {
 		e.Deadline.Timer = t.Name
 		e.Deadline.Run = t.Run
 		e.Deadline.Due = t.Due
+	}
+}
+
+// recordAnchor records in e the date for which trans was tried, if its limit depends on one; see afterLimit. e is the
+// new entry of that attempt, which leaves the case in its state.
+func (d *env) recordAnchor(e *journal.Entry, trans *procedure.Transition) {
+	if trans.Automatic() && trans.After.Kind == procedure.TriggerLimit && d.rules().FollowsMovedDates() {
+		e.Deadline.Due = d.anchorOf(trans.After.Limit)
 	}
 }

@@ -59,7 +59,7 @@ func (d *decider) nextReminder(trans *procedure.Transition) (time.Time, error) {
 	period := trans.After.Limit
 	arrival := journal.Entry{Kind: journal.Moved, At: d.c.StepBegan(), Rules: d.rules()}
 	start := arrival.StartOf(period.Limit, d.cal)
-	return d.counter().NextRepeat(period, start, d.c.StepPauses(), d.c.Fold.LastTried(trans.Event))
+	return d.counter().NextRepeat(period, start, d.c.StepPauses(), d.c.Fold.LastTry(trans.Event).At)
 }
 
 // remindsInTime reports whether the procedure itself reminds the applicant in state, by a warning before the due date
