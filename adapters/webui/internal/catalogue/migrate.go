@@ -2,6 +2,7 @@ package catalogue
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -21,7 +23,9 @@ type migratePage struct {
 	Result view.Migration
 	Notice *ui.Banner
 	Why    *forms.Input
-	Waive  *forms.Input // check boxes for skipping the steps that the target version lacks
+	States []*forms.Input // a list for each state that the target version lacks
+	// WaiverNote says what follows from waiving a step.
+	WaiverNote string
 	// Conditions has a check box for each step in which the target version changes a condition.
 	Conditions   *forms.Input
 	ReceivedFrom string // the formatted date before which cases are left out, or ""
@@ -55,14 +59,8 @@ func Migrate(req *ui.Request) error {
 		return err
 	}
 
-	// The user can choose to waive (skip) the steps that the target version lacks.
-	dropped := stepChoices(req, &from, func(step string) bool { return to.Machine.State(step) == nil })
-	page.Waive = form.Tick("waive", req.Tr("Waive the steps that the target version lacks"), nil, dropped)
-	page.Waive.WithHint(req.Tr("for the audit, your name is recorded in each case in which a step is waived"))
-	migration.States = map[string]string{}
-	for _, step := range page.Waive.Values {
-		migration.States[step] = "" // mapping a step to "" waives the step
-	}
+	page.States, migration.States = askStateMap(req, &form, &from, &to)
+	page.WaiverNote = ui.Sentence(req.Tr("for the audit, your name is recorded in each case in which a step is waived"))
 	migration.WaivedConditions = form.Posted["conditions"]
 
 	page.Why = form.Ask("reason", "text", req.Tr("Reason"), "").WithHint(req.Tr("the reason is recorded in each migrated case"))
@@ -95,6 +93,56 @@ func Migrate(req *ui.Request) error {
 
 	page.Missing = render.Text(page.Result.Missing, req.Lang)
 	return req.Render(status, "catalogue/migrate.html", page)
+}
+
+// waivedStep is the choice that waives a step. No state can have this name.
+const waivedStep = "-"
+
+// askStateMap adds a drop-down list to form for each state of from that to lacks. The user can map the state to a new
+// state of the same kind or, if it is a step, waive it. states holds the choices, as [engine.Migration] takes them.
+func askStateMap(
+	req *ui.Request, form *forms.Inputs, from, to *view.Procedure,
+) (inputs []*forms.Input, states map[string]string) {
+	states = map[string]string{}
+	for _, old := range from.Machine.States {
+		choices := successorChoices(req, old, from, to)
+		if to.Machine.State(old.Name) != nil || len(choices) == 0 {
+			continue
+		}
+
+		label := req.Tr("Version %d has no “%s”. Map it to", to.Machine.Version, titleAndName(req, old))
+		in := form.Choose("state."+old.Name, label, "", req.Tr("Do not map it"), choices)
+		inputs = append(inputs, in)
+
+		switch name := in.Value(); {
+		case name == "":
+		case name == waivedStep:
+			states[old.Name] = ""
+		case slices.Contains(slices.Collect(maps.Values(states)), name):
+			in.Refuse("A new step can stand for only one old step; choose another.")
+		default:
+			states[old.Name] = name
+		}
+	}
+	return inputs, states
+}
+
+// successorChoices returns what the state old of the version from can become in the version to.
+func successorChoices(req *ui.Request, old *procedure.State, from, to *view.Procedure) (choices []view.Choice) {
+	for _, state := range to.Machine.States {
+		if from.Machine.State(state.Name) == nil && state.Outcome == old.Outcome {
+			choices = append(choices, view.Choice{Value: state.Name, Title: titleAndName(req, state)})
+		}
+	}
+	if !old.Final() {
+		choices = append(choices, view.Choice{Value: waivedStep, Title: req.Tr("No step: waive it")})
+	}
+	return choices
+}
+
+// titleAndName identifies state to an administrator. The title is not enough, because a renamed state may keep it.
+func titleAndName(req *ui.Request, state *procedure.State) string {
+	return state.Title.In(req.Lang) + " (" + state.Name + ")"
 }
 
 // stepChoices returns a choice for each non-final state of version whose name satisfies isOffered.

@@ -67,3 +67,27 @@ func TestCaseMigrationPageLetsAdministratorAcceptChangedCondition(t *testing.T) 
 	form := url.Values{"conditions": {"examine", "sign"}, "reason": {"Ghi nhầm"}, "sure": {"1"}}
 	act.expect(act.post("khoa", address, form), http.StatusOK, "Đã chuyển", "Đổi điều kiện ở bước")
 }
+
+func TestCaseMigrationPageMapsRenamedStepsOrWaivesThem(t *testing.T) {
+	act, _ := newAdministered(t)
+	adopt := func(text string) {
+		files := []source.File{{Name: "permit.yaml", Text: []byte(text)}}
+		_, err := admin.For(act.Operator()).Adopt(t.Context(), admin.Adoption{Files: files})
+		act.check(err)
+	}
+	act.workIn("xa-a")
+	adopt(strings.NewReplacer("version: 1", "version: 2", "examine", "check", "supplement", "papers").Replace(permit))
+
+	const address = "/procedures/permit/migrate?from=1&to=2"
+	act.expect(act.get("khoa", address), http.StatusOK, "Không chuyển (2)", `name="state.examine"`, `<option value="check"`)
+	twice := url.Values{"state.examine": {"check"}, "state.supplement": {"check"}, "reason": {"Đổi tên"}, "sure": {"1"}}
+	act.expect(act.post("khoa", address, twice), http.StatusUnprocessableEntity, "chỉ thay được cho một bước cũ")
+
+	waived := url.Values{"state.examine": {"check"}, "state.supplement": {"-"}}
+	act.expect(act.post("khoa", address, waived), http.StatusOK, `value="check" selected`, `value="-" selected`)
+
+	form := url.Values{"state.examine": {"check"}, "state.supplement": {"papers"}, "reason": {"Đổi tên"}, "sure": {"1"}}
+	done := act.post("khoa", address, form)
+	act.expect(done, http.StatusOK, "Đã chuyển")
+	act.expectNone(done, "Không chuyển")
+}

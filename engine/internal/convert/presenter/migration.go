@@ -172,7 +172,7 @@ func (c *Case) adviseOnSteps(doc *view.Migration, code string, to *procedure.Mac
 
 	isAboutSteps := code == "current_step" || code == "earlier_step"
 	if code == "later_step" || (isAboutSteps && removed > 0) {
-		addAdvice(doc, c.tr("If a step was renamed, map its old name to the new name. To waive a step that the case has yet to reach, map that step to an empty name."))
+		addAdvice(doc, c.tr("If a step was renamed, map its old name to the new name. To waive a step that the case has yet to reach, map it to no step."))
 	}
 	if code == "earlier_step" && !isRenameEnough {
 		addAdvice(doc, c.tr("A case cannot migrate past a step that it has not been through, so let such cases finish under the old version. If they need one of the other changes, adopt a higher version that has only that change and the old steps, and migrate the cases to it. Then adopt the version with the new steps again, under a still higher number."))
