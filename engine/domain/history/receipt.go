@@ -93,7 +93,16 @@ func (h *History) MissedReceipt() bool {
 
 // BindingDue returns the date by which the case counts as on time or late: the first due date that it missed, or else
 // its legal due date.
-func (h *History) BindingDue() time.Time { return cmp.Or(h.FirstMissedDue(), h.Case.Due().Legal) }
+func (h *History) BindingDue() time.Time { return cmp.Or(h.FirstMissedDue(), h.FinalDue()) }
+
+// FinalDue returns the legal due date of the case's result, even if its timer stopped during a pause. It returns zero if
+// there is no such date.
+func (h *History) FinalDue() time.Time {
+	if timer := h.Case.LastResultTimer(); timer != nil {
+		return timer.FinalDue(h.Calendar)
+	}
+	return time.Time{}
+}
 
 // PromiseOf returns the date that an apology promised, with any corrections of that date.
 func (h *History) PromiseOf(apology *Entry) time.Time {

@@ -113,25 +113,36 @@ func (t *Timer) WasLate() bool {
 // EndedLate reports whether the latest run has stopped, and did so after its due date.
 func (t *Timer) EndedLate() bool { return !t.Active && !t.Due.IsZero() && t.Stopped.After(t.Due) }
 
-// CountedPauses returns the pauses to pass to the calendar when computing the due date of t.
+// StoppedInPause reports whether t was stopped during a pause with time still left. Its Due is then zero.
+func (t *Timer) StoppedInPause() bool {
+	hadTimeLeft := t.Due.IsZero() // a paused timer has a due date only if that passed before the pause
+	return !t.Active && hadTimeLeft && len(t.Pauses) > 0 && t.Pauses[len(t.Pauses)-1].To.Equal(t.Stopped)
+}
+
+// FinalDue returns the due date to display for t. That is t.Due, unless t stopped in a pause. It is then the date in
+// cal that t would have got by resuming at that moment. For example, a limit in days that is due on 15 June, is paused
+// on the 8th and stops on the 10th has the final due date 17 June.
 //
-// Those are all its pauses, unless t was stopped during a pause with time still left. Stopping closed that pause, but
-// the remaining time never ran, so t must not get a due date. CountedPauses then returns a copy in which the last pause
-// is open.
+// The result is zero for such a timer if its limit ends on a fixed date, which t does not hold.
+func (t *Timer) FinalDue(cal *calendar.Calendar) time.Time {
+	if !t.StoppedInPause() || t.Limit.Until != "" {
+		return t.Due
+	}
+	due, _ := Counter{Calendar: cal}.LimitDue(t.Limit, t.Started, t.PausesSince(time.Time{})) // zero after an error
+	return due
+}
+
+// CountedPauses returns the pauses to pass to the calendar when computing t.Due.
+//
+// Those are all its pauses, unless t stopped in a pause. Stopping closed that pause, but the remaining time never ran,
+// so t.Due must stay zero. CountedPauses then returns a copy in which the last pause is open.
 func (t *Timer) CountedPauses() []calendar.Pause {
 	pauses := t.PausesSince(time.Time{})
-	if t.Active || len(pauses) == 0 {
-		return pauses
-	}
-
-	last := len(pauses) - 1
-	stoppedWhilePaused := pauses[last].To.Equal(t.Stopped)
-	hadTimeLeft := t.Due.IsZero() // a paused timer has a due date only if that passed before the pause
-	if !stoppedWhilePaused || !hadTimeLeft {
+	if !t.StoppedInPause() {
 		return pauses
 	}
 
 	pauses = slices.Clone(pauses)
-	pauses[last].To = time.Time{}
+	pauses[len(pauses)-1].To = time.Time{}
 	return pauses
 }

@@ -3,6 +3,7 @@ package presenter
 import (
 	"cmp"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/attribution"
 	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/i18n"
@@ -17,7 +18,7 @@ func (c *Case) controlSheet(form view.SlipForm) view.Slip {
 	slip.Limit = c.limitOf(c.File.Due())
 	slip.Received = c.slipTime(hist.Calendar, c.File.CountsFrom())
 	slip.FirstReceived = c.receivedBefore(c.File.CountsFrom())
-	slip.Due = c.slipDue(hist.Calendar, c.File.Due().Told)
+	slip.Due = c.slipDue(hist.Calendar, calendar.Later(c.File.Due().Told, hist.FinalDue()))
 	slip.DueTitle = textIf(slip.Due != "", c.stageOf(c.File))
 	slip.Office = c.UnitTitleAt(c.History.ReceivingUnit(), c.File.Opened)
 	slip.Handovers = c.handovers()
