@@ -1,6 +1,7 @@
 package notification
 
 import (
+	"cmp"
 	"net/url"
 
 	"github.com/motcua/motcua/engine/domain/decider"
@@ -33,7 +34,7 @@ About your case %s (%s):
 	}
 
 	// If another district transferred the case here, say so in this district's first message. The other district's
-	// message does not say where the case went, and may never have been sent.
+	// message may never have been sent.
 	isReceiversFirst := a.File.CameByTransfer() && a.notified.Topic == ""
 	if isReceiversFirst && !a.File.IsTransferred() {
 		body.Line("%s", body.Tr("Your application was transferred to %s.", a.Summary().DistrictTitle))
@@ -58,7 +59,9 @@ About your case %s (%s):
 	case a.owed.topic == view.TopicNewDate && a.progress.PromisedBefore != nil:
 		body.Line("%s", body.Tr("This replaces the date on your receipt (%s).", a.DueInWords(*a.progress.PromisedBefore)))
 	}
-	a.writeContact(body, site)
+	office := cmp.Or(a.successor, a) // after a transfer, only the receiving district can help
+	a.writeLink(body, site)
+	office.writeDesk(body)
 
 	subject := body.Tr("Case ") + a.firstNumber + " " + a.summary(body)
 	// Put the correction in the subject too, because an applicant who still believes that there is a result may come to
@@ -69,7 +72,7 @@ About your case %s (%s):
 		subject = body.Tr("Reminder: %s", subject)
 	}
 	return outbound.Notification{
-		ReplyTo:  a.progress.Desk.Email,
+		ReplyTo:  office.progress.Desk.Email,
 		Topics:   []view.Topic{a.owed.topic},
 		Language: a.Lang,
 		Subject:  presenter.OneLine(subject),
@@ -98,6 +101,8 @@ func (a *applicant) summary(p *i18n.Printer) string {
 	switch {
 	case a.File.Voided: // whatever the topic, a voided case has no date or result to report
 		return p.Tr("was entered in error, and is cancelled")
+	case a.File.IsTransferred():
+		return p.Tr("was transferred to %s", a.Destination)
 	case a.owed.revokes:
 		return p.Tr("needs no more documents")
 	case !a.owed.cancels.IsZero():
@@ -159,23 +164,25 @@ func (a *applicant) writeMissing(body *i18n.Printer, site string) {
 		body.Line("- %s", body.Tr("%d other {document|documents}; please ask the desk which", extra))
 	}
 
-	// Uploads go through the page that writeContact links to, and there is no link if site is empty.
+	// Uploads go through the page that writeLink links to, and there is no link if site is empty.
 	if site != "" && decider.SupplyTransition(waiting.Machine, waiting.File) != nil {
 		body.Line("%s", body.Tr("You can send photos on the page below, or bring the documents to the desk."))
 	}
 }
 
-// writeContact writes the footer of a message to an applicant: a link for looking up the case, and the contact details
-// of the front desk. The site parameter is the base URL for the link. If site is "", the footer tells the applicant to
-// ask the desk instead.
-func (a *applicant) writeContact(body *i18n.Printer, site string) {
+// writeLink writes to body a link for looking up the case. The site parameter is the base URL for the link. If site is
+// "", writeLink tells the applicant to ask the desk instead.
+func (a *applicant) writeLink(body *i18n.Printer, site string) {
 	if site != "" {
 		number := url.QueryEscape(a.firstNumber)
 		body.Line("%s", body.Tr("\nFor the details, enter the eight-letter code from your slip at:\n%s/lookup?number=%s", site, number))
 	} else {
 		body.Line("\n%s", body.Tr("For the details, please ask the desk below."))
 	}
+}
 
+// writeDesk writes to body the name and contact details of the front desk.
+func (a *applicant) writeDesk(body *i18n.Printer) {
 	desk := a.progress.Desk
 	if !desk.IsElsewhere {
 		desk.Title += ", " + a.Title()

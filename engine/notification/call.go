@@ -122,7 +122,7 @@ func (c Client) RecordCall(ctx context.Context, ref, etag string) error {
 	if err != nil {
 		return err
 	}
-	return errmap.Wrap(kv.Write(ctx, call.Store, key.District, kv.Sent.JSON(a.File.ID, called), a.callMark()))
+	return errmap.Wrap(kv.Write(ctx, call.Store, key.District, a.recordOf(called)...))
 }
 
 // notifierOf returns a notifier that can find out what applicants are owed, but cannot send anything.
@@ -153,9 +153,6 @@ func (nf *notifier) needsCall(ctx context.Context, a *applicant) (bool, error) {
 func (a *applicant) news() string {
 	p := &i18n.Printer{Lang: a.Lang}
 	news := a.summary(p)
-	if a.File.IsTransferred() {
-		news = p.Tr("was transferred to another district")
-	}
 	if a.owed.replaces == view.TopicResult {
 		news += p.Tr(", and that the earlier news of its result is withdrawn")
 	}
@@ -187,8 +184,13 @@ func (a *applicant) wasToldAtOpening() bool {
 	return isAnswer || (a.status.Seq == 1 && a.status.Topic == view.TopicSupplement)
 }
 
-// callMark returns the item that tells every engine to renew its [callIndex], because a call or a rejection has changed
-// whom to ring without a journal entry.
-func (a *applicant) callMark() store.Item {
-	return kv.Sent.JSON("", []any{a.notificationID(), a.notified.RejectedAt})
+// recordOf returns the items that store notified as the record of what the applicant was told. That record can change
+// whom to ring without a journal entry, so the second item, the mark, tells every engine to renew its [callIndex].
+func (a *applicant) recordOf(notified informed) []store.Item {
+	return []store.Item{
+		kv.Sent.JSON(a.File.ID, notified),
+		kv.Sent.JSON(markName, []any{a.notificationID(), a.notified.RejectedAt, notified.RejectedAt}),
+	}
 }
+
+const markName = ""

@@ -10,9 +10,11 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/apicall"
-	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/internal/lib/cache"
 	"github.com/motcua/motcua/engine/internal/runtime/txn"
 	"github.com/motcua/motcua/engine/internal/storage/kv"
@@ -21,17 +23,24 @@ import (
 )
 
 // callIndex caches whom to ring about the cases in one district's log, because every counter asks every few seconds. It
-// is built from the open and the recently ended cases, and then follows the log.
+// is built from the open and the recently ended cases, and then follows the log. It is never out of date: a case is
+// examined again as soon as it has a new entry, or its [callStatus] may have changed without one.
 type callIndex struct {
 	mu       sync.Mutex
 	isBuilt  bool
-	position int64               // how far the log has been read
-	stale    map[uuid.UUID]int64 // the cases to examine, each with the last entry that it is known to have
-	// watched holds the cases whose need of a call can change without an entry of their own, for example through a
-	// rejected message or a child case. The value is nil unless a call is needed now.
-	watched   map[uuid.UUID]*Call
-	watchedAt time.Time // when they were last examined
-	mark      []byte    // the value of [applicant.callMark] at that time
+	position int64                    // how far the log has been read
+	mark     []byte                   // the last mark that was seen; see [applicant.recordOf]
+	stale    map[uuid.UUID]int64      // the cases to examine, each with the last entry that it is known to have
+	watched  map[uuid.UUID]callStatus // the cases whose status is not zero
+}
+
+// callStatus is the result of examining a case for a [callIndex].
+type callStatus struct {
+	call *Call // nil unless a call is needed
+	// isOwed means that the applicant is owed news that is worth a call, so that a new mark can change the status.
+	isOwed bool
+	// expires is when the status may change without an entry or a mark, or zero if it never does.
+	expires time.Time
 }
 
 type callIndexKey struct {
@@ -44,7 +53,7 @@ func (nf *notifier) callsIn(ctx context.Context, log string, lang i18n.Lang, now
 	indexes := cache.Shared[callIndexKey, *callIndex](&nf.Node.Caches)
 	index, isKnown := indexes.Get(callIndexKey{log, lang})
 	if !isKnown {
-		index = &callIndex{stale: map[uuid.UUID]int64{}, watched: map[uuid.UUID]*Call{}}
+		index = &callIndex{stale: map[uuid.UUID]int64{}, watched: map[uuid.UUID]callStatus{}}
 		indexes.Put(callIndexKey{log, lang}, index)
 	}
 
@@ -59,9 +68,9 @@ func (nf *notifier) callsIn(ctx context.Context, log string, lang i18n.Lang, now
 		}
 	}
 
-	for _, call := range index.watched {
-		if call != nil {
-			calls = append(calls, *call)
+	for _, status := range index.watched {
+		if status.call != nil {
+			calls = append(calls, *status.call)
 		}
 	}
 	return calls, nil
@@ -82,16 +91,18 @@ func (index *callIndex) findStale(ctx context.Context, s store.Store, log string
 		index.position = entry.Position
 	}
 
-	mark, err := kv.Sent.Bytes(ctx, s, log, "")
+	mark, err := kv.Sent.Bytes(ctx, s, log, markName)
 	if err != nil {
 		return err
 	}
-	if !bytes.Equal(mark, index.mark) || now.Sub(index.watchedAt).Abs() >= relativePause {
-		for id := range index.watched {
+	hasNewMark := !bytes.Equal(mark, index.mark)
+	for id, status := range index.watched {
+		hasExpired := !status.expires.IsZero() && !status.expires.After(now)
+		if hasExpired || (hasNewMark && status.isOwed) {
 			index.stale[id] = max(index.stale[id], 1)
 		}
-		index.mark, index.watchedAt = mark, now
 	}
+	index.mark = mark
 	return nil
 }
 
@@ -143,13 +154,16 @@ func (nf *notifier) examine(ctx context.Context, index *callIndex, page []store.
 		return err
 	}
 	for _, key := range reachable {
-		owed, isWatched, err := nf.callAbout(ctx, call, key)
+		status, err := nf.callAbout(ctx, call, key)
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
+		if err != nil {
+			status = callStatus{expires: call.At}
+		}
 		delete(index.watched, key.Case)
-		if isWatched || err != nil {
-			index.watched[key.Case] = owed
+		if status != (callStatus{}) {
+			index.watched[key.Case] = status
 		}
 
 		// A query cannot see an entry that was written by an engine whose clock is ahead. Such a case stays stale.
@@ -160,26 +174,54 @@ func (nf *notifier) examine(ctx context.Context, index *callIndex, page []store.
 	return nil
 }
 
-// callAbout returns the call that a case needs, or nil. isWatched says whether it belongs in [callIndex.watched].
-func (nf *notifier) callAbout(ctx context.Context, call *apicall.Call, key store.Key) (_ *Call, isWatched bool, _ error) {
+// callAbout finds out whether a case needs a call, and for how long that answer holds.
+func (nf *notifier) callAbout(ctx context.Context, call *apicall.Call, key store.Key) (status callStatus, err error) {
 	current, err := call.Read.Case(ctx, key)
 	if err != nil {
-		return nil, false, err
+		return status, err
 	}
 	if err := call.Read.AddParts(ctx, current); err != nil {
-		return nil, false, err
+		return status, err
 	}
 	a, err := nf.applicantOf(ctx, current)
 	if err != nil {
-		return nil, false, err
+		return status, err
+	}
+	needsCall, err := nf.needsCall(ctx, a)
+	if err != nil {
+		return status, err
 	}
 
-	needsCall, err := nf.needsCall(ctx, a)
-	if !needsCall {
-		hasChildren := !a.File.Ended() && len(a.File.Children) > 0
-		mayBeRejected := a.isOwedNotification(a.Now) && a.isWorthACall()
-		return nil, hasChildren || mayBeRejected || a.yieldsToUnsent || presenter.MayNeedApplicant(a.File), err
+	status = callStatus{isOwed: a.isOwedNotification(a.Now) && a.isWorthACall(), expires: a.newsExpires()}
+	if needsCall {
+		since := a.History.LastChange().At
+		status.call = &Call{ID: a.File.ID, Number: a.Number, News: a.news(), Since: since, machine: a.Machine}
 	}
-	since := a.History.LastChange().At
-	return &Call{ID: a.File.ID, Number: a.Number, News: a.news(), Since: since, machine: a.Machine}, true, nil
+	return status, nil
+}
+
+// newsExpires returns when the news for the applicant may change although the case gets no entry, or zero if it never
+// does. News that depends on another case expires at once, because that case may be in another district's log.
+func (a *applicant) newsExpires() time.Time {
+	if !a.File.Ended() {
+		if slices.ContainsFunc(a.File.Children, mayBePart) {
+			return a.Now
+		}
+		return calendar.Earliest(a.History.Wake(), a.owed.cancels)
+	}
+
+	tooOld := a.History.Ending().At.Add(maxNotificationAge)
+	switch {
+	case tooOld.Before(a.Now):
+		return time.Time{}
+	case a.File.IsTransferred() && a.notified.Status.Ending != transferred: // see [notifier.followTransfer]
+		return a.Now
+	}
+	return tooOld
+}
+
+// mayBePart reports whether child is open and has its own procedure, so that it may come to need the applicant.
+func mayBePart(child casefile.Child) bool {
+	_, request := procedure.SplitRequest(child.Procedure)
+	return child.Open() && request == ""
 }

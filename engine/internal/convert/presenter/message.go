@@ -38,6 +38,8 @@ func (c *Case) statusMessage() string {
 		return c.tr("This case was entered twice, and is cancelled. That is not a refusal: the same application is recorded under another receipt. Please ask the desk about it.")
 	case c.File.Voided:
 		return c.tr("This case was entered in error or twice, and is cancelled. That is not a refusal of your application.")
+	case c.File.IsTransferred() && c.Destination != "":
+		return c.tr("Your application was transferred to %s. You can still follow it with your receipt.", c.Destination)
 	case c.File.IsTransferred():
 		return c.tr("Your application has been transferred to another office. You can still follow it with your receipt.")
 	case c.WantsResultOnline() && c.resultAwaitsCorrection() && len(c.Asking()) == 0:

@@ -75,7 +75,7 @@ func TestCallerIsToldOfATransferAndOfAWithdrawnResult(t *testing.T) {
 	says(t, p.counter(), "To ring 1", "the earlier news of its result is withdrawn")
 
 	p.transfer(p.acceptedWith(mobile))
-	says(t, p.counter(), "was transferred to another district")
+	says(t, p.counter(), "was transferred to Xuan Huong ward")
 }
 
 func TestApplicantWhoseMailBouncesMustBeRung(t *testing.T) {
@@ -180,4 +180,80 @@ func TestNobodyIsAskedToRingAboutAConfidentialCase(t *testing.T) {
 			t.Errorf("confidential: %t; the calls are %+v, and the error %v", isConfidential, calls, err)
 		}
 	}
+}
+
+// bundle opens a child case, whose procedure card can ask the applicant for a photo.
+const bundle = `language: 1
+procedure: licence
+version: 1
+title: Bundle
+legal: {basis: [Act]}
+roles: {one_stop: Desk, signer: Signer}
+timers: {decision: {title: Decision, basis: [Act], within: 10 working days}}
+open: {title: Receive, by: one_stop, issues: receipt, to: parts}
+states:
+  parts:
+    owner: one_stop
+    duty: Follow up
+    within: 8 working days
+    waits_for: child
+    opens: {card: {procedure: card, at: signer}}
+    transitions: {all: {title: All done, after: all children, to: done}}
+  done: {title: Done, outcome: done}
+`
+
+const card = `language: 1
+procedure: card
+version: 1
+title: Card
+legal: {basis: [Act]}
+roles: {one_stop: Desk, signer: Signer}
+documents: {photo: Photo}
+open: {title: Receive, by: parent, to: check}
+states:
+  check:
+    owner: signer
+    duty: Check
+    within: 2 working days
+    transitions:
+      grant: {title: Grant, needs: ["reason?"], to: done}
+      ask: {title: Ask, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: wait}
+  wait:
+    owner: one_stop
+    duty: Wait for the photo
+    within: 30 days
+    waits_for: applicant
+    transitions: {supplied: {title: Supplied, by: [applicant, one_stop], needs: [photo], to: check}}
+  done: {title: Done, outcome: done}
+`
+
+// newBundle returns a borough in which a bundle is open, and the bundle's number. child is the procedure of its child.
+func newBundle(t *testing.T, parent, child string) (*province, string) {
+	p := newProvince(t, map[string]string{"licence": parent, "card": child})
+	p.load(strings.Replace(borough, "{licence: {}}", "{licence: {}, card: {}}", 1))
+	number := p.openIn("borough", "licence", "cleo", input{"phone": mobile})
+	p.must(p.RunOnce(t.Context()))
+	return p, number
+}
+
+// The clock stands still, so the list can follow the child only by reading it.
+func TestListOfCallsFollowsAChildCaseAtOnce(t *testing.T) {
+	p, number := newBundle(t, bundle, card)
+	counter := func() string { return p.page("borough", "cleo", "/reception") }
+	says(t, counter(), "!To ring")
+
+	p.do(number+".1", "mia", "ask", input{"lacks": []string{"photo"}, "reason": "Blurred"})
+	says(t, counter(), "To ring 1", "needs more documents")
+
+	p.do(number+".1", "cleo", "supplied", input{"photo": engine.OnPaper})
+	says(t, counter(), "!To ring")
+}
+
+func TestCallAboutACaseThatEndedIsListedForThirtyDays(t *testing.T) {
+	p := newProvince(t, nil)
+	p.transfer(p.acceptedWith(mobile))
+	p.at("01/04 08:59")
+	says(t, p.counter(), "was transferred")
+	p.at("01/04 09:01")
+	says(t, p.counter(), "!was transferred")
 }
