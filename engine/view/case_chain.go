@@ -32,6 +32,13 @@ type EarlierCase struct {
 	Outcome Outcome `json:"outcome" nullable:"false"`
 	// Ended is when the earlier case ended.
 	Ended time.Time `json:"ended"`
+	// History lists the earlier case's journal entries, oldest first, if the application came here from that case by
+	// one or more transfers. A caller who may read the reasons of the present case gets the earlier reasons too, but no
+	// personal values or files. The reason for a transfer is in the first entry of the case that it opened.
+	//
+	// History is omitted for a case that was filed again, and for one that cannot be read. The latter is reported as a
+	// missing part of the present case.
+	History []Entry `json:"history,omitempty"`
 }
 
 // ChainLine is one labelled line of text returned by [CaseDetail.Chain].

@@ -99,8 +99,7 @@ func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file
 		return false, err
 	}
 	if seesAll {
-		officer, err := c.localOfficer(ctx, file.District)
-		return file.IsExcluded(officer), err
+		return c.IsExcluded(ctx, file)
 	}
 
 	mayRead, err := c.MayRead(ctx, machine, file)
@@ -108,6 +107,15 @@ func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file
 		return false, err
 	}
 	return !mayRead, nil
+}
+
+// IsExcluded reports whether the caller, or the officer for whom the operator acts, has been barred from the case.
+func (c *Checker) IsExcluded(ctx context.Context, file *casefile.Case) (bool, error) {
+	if len(file.ExcludedOfficers()) == 0 {
+		return false, nil
+	}
+	officer, err := c.localOfficer(ctx, file.District)
+	return file.IsExcluded(officer), err
 }
 
 // localOfficer returns the id of the officer who calls, or for whom the operator acts, if that officer can be excluded

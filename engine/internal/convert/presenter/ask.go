@@ -107,8 +107,11 @@ func (c *Case) IsAnswer(state *procedure.State, transition *procedure.Transition
 
 // HasTransitionForApplicant reports whether any state of the case's procedure has a transition that the applicant may
 // perform.
-func (c *Case) HasTransitionForApplicant() bool {
-	return slices.ContainsFunc(c.Machine.States, func(state *procedure.State) bool {
+func (c *Case) HasTransitionForApplicant() bool { return InvolvesApplicant(c.Machine) }
+
+// InvolvesApplicant is [Case.HasTransitionForApplicant] for a procedure.
+func InvolvesApplicant(m *procedure.Machine) bool {
+	return slices.ContainsFunc(m.States, func(state *procedure.State) bool {
 		return slices.ContainsFunc(state.Transitions, isByApplicant)
 	})
 }

@@ -14,9 +14,10 @@ import (
 
 // The parts of a case's page that can be missing.
 var (
-	PartActions   = i18n.T("the actions")
-	PartBreakdown = i18n.T("the time breakdown")
-	PartTimeline  = i18n.T("the timeline")
+	PartActions        = i18n.T("the actions")
+	PartBreakdown      = i18n.T("the time breakdown")
+	PartEarlierHistory = i18n.T("the history before the transfer")
+	PartTimeline       = i18n.T("the timeline")
 
 	partDues     = i18n.T("how the due dates were counted")
 	partFindings = i18n.T("the findings")
@@ -66,6 +67,14 @@ func (c *Case) Derive(part i18n.Text, compute func()) (ok bool) {
 // LeaveOutAction adds to c.Missing an action whose form could not be built.
 func (c *Case) LeaveOutAction(title i18n.Text, cause error) {
 	c.leaveOut(i18n.T("the action “%s”", title), cause)
+}
+
+// LeaveOutEarlierHistory adds to c.Missing the history of a case from which c was transferred. It logs nothing, because
+// the cause lies in another district.
+func (c *Case) LeaveOutEarlierHistory(earlier *view.EarlierCase, cause error) {
+	message := c.tr("The history of the earlier case %s cannot be read from %s now. It may hold objections, so try again or ask that office before you decide.",
+		earlier.Number, earlier.DistrictTitle)
+	c.Missing = append(c.Missing, view.MissingPart{Message: message, Cause: cause})
 }
 
 // leaveOut adds part to c.Missing and logs cause, unless part is listed already.

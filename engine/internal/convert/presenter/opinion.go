@@ -119,3 +119,13 @@ func (c *Case) inheritedOpinion(opinion journal.Opinion, district string, earlie
 	}
 	return doc, words
 }
+
+// Answer returns the words with which c, an ended child case, answered its parent. values are the fields for which
+// isOfAnswer is true, and reason is that of the transition that ended c. c.History and c.Private must be loaded.
+func (c *Case) Answer(isOfAnswer func(field string) bool) (values []view.Value, reason string) {
+	values = slices.DeleteFunc(c.fields(c.Values()), func(v view.Value) bool { return !isOfAnswer(v.Name) })
+	if ending := c.History.FinalEntry(); ending != nil {
+		reason = c.reasons()[ending.Seq]
+	}
+	return values, reason
+}

@@ -24,11 +24,13 @@ var journalKeepers = []string{
 // themselves. To learn anything else from a journal, add a method to package history instead.
 var historyDisplays = map[string][]string{
 	"adapters/render":                    {"Handovers", "proofCheckText", "writeJournal"},
-	"adapters/webui/internal/casework":   {"NewJournal", "lastCorrection", "lastReason", "latestActions"},
+	"adapters/webui/internal/casework":   {"NewJournal", "earlierHistories", "lastCorrection", "lastReason", "latestActions"},
 	"engine/internal/apicall/casereader": {"hideDuplicateOf"},
-	"engine/internal/convert/presenter":  {"Journal", "dueChanges", "previewLaterSteps", "readReasons", "stages"},
-	"engine/internal/usecase/command":    {"FoldAfter", "textsOf", "withUnseen"},
-	"engine/view":                        {"ForApplicant"},
+	"engine/internal/convert/presenter": {
+		"Journal", "JournalForReceiver", "dueChanges", "previewLaterSteps", "readReasons", "stages",
+	},
+	"engine/internal/usecase/command": {"FoldAfter", "textsOf", "withUnseen"},
+	"engine/view":                     {"ForApplicant"},
 }
 
 // elementOf returns the name of the type of which t is a slice or an iterator, such as "journal.Entry", or "".

@@ -291,3 +291,51 @@ func TestReasonOfChildWithOwnProcedureIsShownOnlyToItsReaders(t *testing.T) {
 		}
 	}
 }
+
+// surveyProcedure takes a working paper in its first step, and ends with the answer.
+const surveyProcedure = `language: 1
+procedure: survey
+version: 1
+title: Survey
+legal: {basis: [A decree]}
+roles: {one_stop: Desk}
+documents: {sketch: Sketch, report: Report}
+open: {title: Ask, by: parent, to: visit}
+states:
+  visit: {owner: one_stop, duty: Visit, within: 2 working days, transitions: {visited: {title: Visited, needs: [sketch], to: write}}}
+  write: {owner: one_stop, duty: Write, within: 2 working days, transitions: {answer: {title: Answer, needs: [report], to: done}}}
+  done: {title: Done, outcome: done}
+`
+
+func TestAskerOpensTheAnswerOfAChildWithItsOwnProcedureButNoWorkingPaper(t *testing.T) {
+	withKiosks(t, func(t *testing.T, k kiosks) {
+		adoptIn(k.City, "east", surveyProcedure)
+		asking := Replaced(kioskProcedure, "    duty: Check\n", "    duty: Check\n    opens: {survey: {procedure: survey}}\n")
+		asking = Replaced(asking, "      measure:", "      heard: {title: Heard, after: all children}\n      measure:")
+		adoptIn(k.City, "east", Replaced(asking, "version: 1", "version: 2"))
+		time.Sleep(time.Second)
+		parent := k.open("east", nil)
+		Must(t, k.RunOnce(t.Context()))
+		child := k.CaseOf("east", parent).Children[0].ID
+		Must(t, k.do("east", child, "visited", map[string]any{"sketch": k.upload("sketch")}))
+		Must(t, k.do("east", child, "answer", map[string]any{"report": k.upload("two exits")}))
+		Must(t, k.RunOnce(t.Context()))
+
+		files := k.CaseOf("east", parent).Children[0].AnswerFiles
+		if len(files) != 1 {
+			t.Fatalf("the answer has the files %+v, want only the report", files)
+		}
+		mai := k.AsOfficer("east", "mai")
+		file, err := mai.Attachment(t.Context(), parent, files[0].Ref)
+		Must(t, err)
+		content, err := io.ReadAll(file)
+		Must(t, errors.Join(err, file.Close()))
+		if !strings.HasSuffix(string(content), "two exits") {
+			t.Errorf("the answer is %q", content)
+		}
+		_, err = mai.Attachment(t.Context(), parent, strings.Replace(files[0].Ref, "report", "sketch", 1))
+		if !errors.Is(err, errs.ErrNotFound) {
+			t.Errorf("the sketch opens with the error %v, want ErrNotFound", err)
+		}
+	})
+}

@@ -7,6 +7,11 @@ import (
 	"testing"
 
 	"github.com/xuri/excelize/v2"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/procedures"
 )
 
 func TestReceivingWardGivesTheFirstReceiptOfATransferredApplication(t *testing.T) {
@@ -45,4 +50,46 @@ func TestFirstWardsPageGivesTheDueDateOfItsNoticeOfTransfer(t *testing.T) {
 
 	says(t, p.paper(number, "transfer_notice"), "17 giờ 00, thứ sáu ngày 06/03/2026")
 	says(t, p.page(hoanKiem, "gam", "/cases/"+number), "Due date after the transfer 17:00 Friday 6 Mar")
+}
+
+func TestMessageAboutATransferNamesTheReceivingWardAndItsDesk(t *testing.T) {
+	p := newProvince(t, nil)
+	file, err := procedures.District(xuanHuong)
+	p.must(err)
+	p.load(strings.Replace(string(file), "    head: an\n", "    head: an\n    address: 8 phố Cầu\n", 1))
+	p.at("02/03 09:01")
+	number := p.accepted("household-business")
+	p.transfer(number) // on the same day, so that the due date stays
+	p.at("02/03 09:30")
+
+	message := p.lastMessage()
+	says(t, message.Subject, "Xuân Hương")
+	says(t, message.Text, number, "chuyển đến Phường Xuân Hương", "8 phố Cầu", "!12 phố Chợ", "!Hoàn Kiếm")
+}
+
+const ditch = "The ditch is ours"
+
+// objectedTo returns an accepted application, in which Ron has noted a neighbour's objection.
+func (p *province) objectedTo() string {
+	number := p.accepted("household-business")
+	p.do(number, "ron", engine.Note, input{"reason": ditch})
+	return number
+}
+
+func TestReceivingWardReadsWhatWasWrittenBeforeTheTransfer(t *testing.T) {
+	p := newProvince(t, nil)
+	first := p.objectedTo()
+	second := p.transfer(first)
+	p.do(second, "binh", "accept", nil)
+	p.do(second, "hai", engine.Note, input{"reason": "The ditch is public"})
+
+	const heading = "Written in Hoan Kiem ward before the transfer"
+	says(t, p.page(xuanHuong, "hai", "/cases/"+second), heading, ditch)
+	says(t, p.page(xuanHuong, "hai", "/cases/"+second+"?history"), "History in Hoan Kiem ward", ditch, "Hoàng Thị Gấm")
+	says(t, render.Text(p.show(second), i18n.EN), "History in Hoan Kiem ward, case "+first, ditch)
+	says(t, p.page(hoanKiem, "ron", "/cases/"+first+"?history"), "!The ditch is public")
+
+	p.do(second, "hai", "submit", submission)
+	says(t, p.page(xuanHuong, "giang", "/cases/"+second), heading, ditch)
+	p.mustPassAudit()
 }

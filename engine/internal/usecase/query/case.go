@@ -156,6 +156,7 @@ func (c reader) addOfficeDetail(
 		return err
 	}
 	c.addChain(ctx, doc, described)
+	c.addEarlierHistories(ctx, doc, described)
 	doc.Caveat = c.withEarlierPayment(ctx, doc.Caveat, described)
 	if erasure := described.History.LastErasure(); erasure != nil {
 		doc.CopiesAt = c.districtsWithCopies(ctx, described.File, erasure)

@@ -22,11 +22,14 @@ import (
 
 // An opinion is a child case that asks another office to agree or object. The officers of the opinion may have no
 // access to the parent case, and vice versa. This file lets each side read a little from the other: the parent's
-// question and applicant, and the files of the answer. It also lets a later case of the application read the reason for
-// an objection. Nothing is copied, so erasing the original removes it for all readers.
+// question and applicant, and the answer. It also lets a later case of the application read the reason for an objection.
+// Nothing is copied, so erasing the original removes it for all readers.
+//
+// A child case with its own procedure is answered in the same way, unless the applicant takes part in it. Its answer is
+// what the transition that ends it needs or issues.
 //
 // These reads are exceptions to law 5 (see package engine), and are allowed only for display. Stored statistics must
-// not depend on the question or the files.
+// not depend on the question or the answer.
 
 var (
 	textQuestionUnreachable = i18n.T("The request cannot be shown, because the district that sent it cannot be reached. Try again later.")
@@ -88,7 +91,7 @@ func putsQuestion(entry *journal.Entry) bool {
 // The result is "" unless request asks for an opinion and came with documents, which name the applicant anyway. Both
 // cases must be in one district, because another district gets only what the procedure sends.
 func (c reader) nameInOpinion(ctx context.Context, request, parent *presenter.Case) (string, error) {
-	isSent := func(doc journal.Document) bool { return !isTransitionInput(request.Machine, doc.Name) }
+	isSent := func(doc journal.Document) bool { return !isPartOfAnswer(request.Machine, doc.Name) }
 	if !request.Machine.IsOpinion() || parent.Machine.Confidential || !slices.ContainsFunc(request.File.Documents, isSent) {
 		return "", nil
 	}
@@ -106,8 +109,7 @@ func (c reader) nameInOpinion(ctx context.Context, request, parent *presenter.Ca
 func (c reader) addAnswer(
 	ctx context.Context, doc *view.Child, parent *presenter.Case, child *casefile.Child,
 ) (err error) {
-	doc.AnswerFiles, err = c.answerFiles(ctx, parent, child)
-	if err != nil {
+	if err := c.addWrittenAnswer(ctx, doc, parent, child); err != nil {
 		return err
 	}
 	if c.mayOpenAnswer(parent, child) {
@@ -140,23 +142,22 @@ func (c reader) addAnswer(
 	return nil
 }
 
-// answerFiles lists the files that another office attached when it gave its opinion on a case. The office answers in
-// the given child case.
+// addWrittenAnswer adds to doc the files, values and reason that another office gave as its answer in child.
 //
-// The result is nil if the child has given no opinion, or if the caller may not open the files. It is also nil if the
+// It sets nothing if the child has not answered, or if the caller may not read the answer. It also sets nothing if the
 // child cannot be read, so that the parent can still be shown.
-func (c reader) answerFiles(
-	ctx context.Context, parent *presenter.Case, child *casefile.Child,
-) (listed []view.CaseFile, err error) {
+func (c reader) addWrittenAnswer(
+	ctx context.Context, doc *view.Child, parent *presenter.Case, child *casefile.Child,
+) error {
 	if !c.mayOpenAnswer(parent, child) || !c.Answers(ctx, child.District) {
-		return nil, nil
+		return nil
 	}
 	answer, err := c.writtenAnswer(ctx, child)
 	if errors.Is(err, errs.ErrNotFound) || errors.Is(err, store.ErrCorrupt) { // the parent must stay readable
-		return nil, nil
+		return nil
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
 
 	for _, document := range answer.documents {
@@ -165,24 +166,34 @@ func (c reader) answerFiles(
 			ref := presenter.FileRef(document.Name, i) + "@" + strconv.FormatInt(child.EndedSeq, 10)
 			shown, err := c.describeFile(ctx, file, ref, parent.IsReadable)
 			if err != nil {
-				return nil, err
+				return err
 			}
-			listed = append(listed, shown)
+			doc.AnswerFiles = append(doc.AnswerFiles, shown)
 		}
 	}
-	return listed, nil
+
+	// The words of a built-in opinion are copied to the parent, and shown as a condition or an objection.
+	if answer.owner.Case == nil || answer.owner.Machine.IsOpinion() {
+		return nil
+	}
+	answered, err := c.Read.Case(ctx, record.CaseKey(child.District, child.ID))
+	if err != nil {
+		return err
+	}
+	answered.Private = answer.private
+	isOfAnswer := func(field string) bool { return isPartOfAnswer(answered.Machine, field) }
+	doc.AnswerValues, doc.AnswerReason = answered.Answer(isOfAnswer)
+	return nil
 }
 
-// mayOpenAnswer reports whether the caller may open the files that another office attached to its opinion on a case. It
-// returns false unless the given child case is a request for an opinion, and has been answered.
+// mayOpenAnswer reports whether the caller may read what another office gave as its answer to a request. It returns
+// false until child has been answered, and if child does a step of the parent, whose answer the parent itself holds.
 //
-// The files are for staff who may read the parent case's personal data. Applicants may not open them. Nor may an
-// external program, unless it acts for an officer.
+// The answer is for staff who may read the parent case's personal data. Applicants may not read it. Nor may an external
+// program, unless it acts for an officer.
 func (c reader) mayOpenAnswer(parent *presenter.Case, child *casefile.Child) bool {
-	_, request := procedure.SplitRequest(child.Procedure)
-	isOpinion := request != "" && !child.IsSteps
 	isOfOffice := parent.IsReadable && !c.Who.IsOutsider() && !c.Applicant.IsSet()
-	return isOpinion && isAnswer(child.Outcome) && isOfOffice
+	return !child.IsSteps && isAnswer(child.Outcome) && isOfOffice
 }
 
 // isAnswer reports whether a request for an opinion ended with an answer. Done means that the office agreed, and
@@ -221,23 +232,35 @@ func (c reader) openAnswerFile(
 	return c.openDocumentFile(ctx, answer, fileRef)
 }
 
-// writtenAnswer loads the documents that another office attached to its opinion, including any later corrections. The
-// office answers in the given child case. The result is empty if the office has withdrawn its answer, even if the
-// parent case has not yet recorded that.
+// writtenAnswer loads the documents that another office attached to its answer in child, including any later
+// corrections, and the child's personal data. The result is the zero documentSet in these cases:
+//
+//   - The office has withdrawn its answer, even if the parent case has not yet recorded that.
+//   - The applicant takes part in the child, so that its result is no answer to an office.
+//   - The child has a confidential procedure of its own, and the caller has no access to it.
 func (c reader) writtenAnswer(ctx context.Context, child *casefile.Child) (documentSet, error) {
 	key := record.CaseKey(child.District, child.ID)
 	opinion, err := c.LoadCase(ctx, key)
 	if err != nil {
 		return documentSet{}, err
 	}
+	if !isAnswer(opinion.Outcome) || presenter.InvolvesApplicant(opinion.Machine) {
+		return documentSet{}, nil
+	}
+	if opinion.Machine.Confidential && !opinion.Machine.IsOpinion() {
+		mayRead, err := c.Rights.MayRead(ctx, opinion.Machine, opinion.Case)
+		if err != nil || !mayRead {
+			return documentSet{}, err
+		}
+	}
 
 	answer := documentSet{owner: opinion}
 	for _, document := range opinion.Documents {
-		if isAnswer(opinion.Outcome) && isTransitionInput(opinion.Machine, document.Name) {
+		if isPartOfAnswer(opinion.Machine, document.Name) {
 			answer.documents = append(answer.documents, document)
 		}
 	}
-	if len(answer.documents) == 0 {
+	if len(answer.documents) == 0 && opinion.Machine.IsOpinion() {
 		return answer, nil
 	}
 
@@ -245,16 +268,19 @@ func (c reader) writtenAnswer(ctx context.Context, child *casefile.Child) (docum
 	return answer, errmap.Wrap(err)
 }
 
-// isTransitionInput reports whether the named document can be submitted with some transition of a procedure, other than
-// the opening.
-//
-// It identifies the documents that an office attaches to its opinion. Asking for an opinion opens a case at that
-// office. The asker's documents arrive with the opening, and the office's own with a later transition.
-func isTransitionInput(m *procedure.Machine, document string) bool {
+// isPartOfAnswer reports whether the named document or field is needed or issued by a transition that ends a case of m
+// with an answer. That leaves out what the asker sent with the opening, and the office's own working papers.
+func isPartOfAnswer(m *procedure.Machine, name string) bool {
+	gives := func(needs []procedure.Need, issues []procedure.IssuedDocument) bool {
+		return procedure.HasNeed(needs, name) || slices.Contains(issues, procedure.IssuedDocument(name))
+	}
 	for _, state := range m.States {
 		for _, transition := range state.Transitions {
-			if slices.ContainsFunc(transition.Needs, func(need procedure.Need) bool { return need.Name == document }) {
-				return true
+			for _, branch := range transition.Branches {
+				answers := branch.To != "" && isAnswer(m.State(branch.To).Outcome)
+				if answers && (gives(transition.Needs, transition.Issues) || gives(branch.Needs, branch.Issues)) {
+					return true
+				}
 			}
 		}
 	}
