@@ -26,6 +26,8 @@ type Task struct {
 	// Seq is the latest journal entry that queued the case. Visit is the case's count of Visits in the task's state.
 	Seq   int64
 	Visit int
+	// Input is the case's TaskID when the task was last saved. It changes with the case's values and documents.
+	Input string `json:",omitempty"`
 	// Procedure and IsConfidential let a worker skip the cases that it may not see, without loading them.
 	Procedure      string
 	IsConfidential bool `json:",omitempty"`
@@ -51,6 +53,7 @@ type Lease struct {
 	// IsRemote means that the worker is not an engine, and so needs one in order to report its result.
 	IsRemote bool `json:",omitempty"`
 	// IsOutdated means that the case has changed since the lease was granted, perhaps in what the worker objects to.
+	// A failure of that run uses no attempt, and a rejection does not end the task.
 	IsOutdated bool `json:",omitempty"`
 }
 

@@ -225,6 +225,37 @@ func TestRejectedTaskRunsAgainIfItsCaseChangedDuringLease(t *testing.T) {
 	}
 }
 
+func TestFailuresOnValueThatHasSinceBeenCorrectedDoNotCount(t *testing.T) {
+	failure := errors.New("no such site")
+	for name, last := range map[string]error{"a rejection": &errs.RejectedError{Err: failure}, "the last attempt": failure} {
+		t.Run(name, func(t *testing.T) {
+			c, id := waitingCity(t, threeAttempts)
+			fail := func(lease view.TaskLease, cause error) {
+				Must(t, ErrOf(c.As(registryWorker).FailTask(t.Context(), "registry", lease.ID, cause)))
+			}
+			for attempt := range 2 {
+				fail(leaseAll(t, c)[0], failure)
+				Must(t, c.Advance(t.Context(), Monday.Add(time.Duration(attempt+1)*time.Minute)))
+			}
+
+			// The worker reports at once, before any background work has seen the correction.
+			old := leaseAll(t, c)[0]
+			input := map[string]any{"name": "Lê Thị C", engine.KeyReason: "misread"}
+			Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{Event: engine.Correct, Actor: "an", Input: input})))
+			fail(old, last)
+
+			again := leaseAll(t, c)
+			if len(again) != 1 || again[0].Attempt != 1 || again[0].Case.TaskID == old.Case.TaskID {
+				t.Fatalf("after %s, the leases are %+v; want a first attempt at the corrected case", lastEvent(c, id), again)
+			}
+			fail(again[0], &errs.RejectedError{Err: failure})
+			if got := lastEvent(c, id); got != "failed" {
+				t.Errorf("after a rejection of the corrected value, the last event is %s, want failed", got)
+			}
+		})
+	}
+}
+
 // Up to release 0.11.0, the subscription of a task ran the handler itself, and parked the cases on which it failed.
 func TestTaskThatOlderReleaseParkedIsRunWhenDue(t *testing.T) {
 	c, id := waitingCity(t, withTask.Replace(ProcedureTexts["permit"]))

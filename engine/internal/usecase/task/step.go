@@ -72,6 +72,7 @@ func (q *Queue) begin(ctx context.Context, t subscription.Task) (*step, error) {
 				Visit: file.Visits, Procedure: file.Machine.Name, IsConfidential: file.Machine.Confidential,
 			}
 		}
+		s.followInput(file.TaskID(t.Name))
 		s.HasGivenUp = s.HasGivenUp && state.FailureTransition() != nil // a migration may have removed the transition
 	case t.Stored == nil || file.Ended() || file.Visits > t.Visit:
 		s.isOver = true
@@ -83,6 +84,17 @@ func (q *Queue) begin(ctx context.Context, t subscription.Task) (*step, error) {
 		s.isOver = true
 	}
 	return s, nil
+}
+
+// followInput forgets the failed attempts if the case's values or documents have changed, because the worker has yet to
+// try the new ones. input is the case's current TaskID.
+func (s *step) followInput(input string) {
+	if s.Input != "" && s.Input != input {
+		s.Attempts = 0
+		s.HasGivenUp = false
+		s.Lease.IsOutdated = s.Lease.ID != ""
+	}
+	s.Input = input
 }
 
 // save stores the task of s, and returns false if somebody else has changed the task since it was read.
@@ -124,7 +136,7 @@ func (q *Queue) take(ctx context.Context, t subscription.Task, duration time.Dur
 	}
 
 	if s.state != nil && s.Lease.ID != "" {
-		s.fail(errLeaseRanOut, !q.hadOutage(s) && !q.hasRestarted(s))
+		s.fail(errLeaseRanOut, !s.Lease.IsOutdated && !q.hadOutage(s) && !q.hasRestarted(s))
 		s.Next = s.now // the lease has delayed the task already
 	}
 	isTaken := s.state != nil && !s.HasGivenUp && duration > 0
@@ -251,10 +263,12 @@ func (s *step) record(outcome error, hadOutage bool) {
 		if isPostponed {
 			s.Next = calendar.Later(s.Next, postponed.Until)
 		}
+	case isOutdated: // the worker may have failed on a value that has since been corrected
+		s.fail(outcome, false)
 	case isRejected:
 		s.fail(outcome, true)
 		s.HasGivenUp = s.state.FailureTransition() != nil
-		s.isOver = !s.HasGivenUp && !isOutdated
+		s.isOver = !s.HasGivenUp
 	default:
 		s.fail(outcome, !hadOutage && !errors.Is(outcome, errs.ErrUnavailable))
 	}
