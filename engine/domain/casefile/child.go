@@ -163,13 +163,13 @@ func (c *Case) addChildren(entry *journal.Entry) {
 }
 
 // Requires reports whether the case must send the named request, which asks another office to agree or object. m is the
-// case's version of its procedure.
+// case's version of its procedure, and cal is as for [Facts.Calendar].
 //
 // A procedure declares each request in a state, and the request is required once the case has entered that state. The
 // procedure may also give the request a condition. While that condition is false, the request is required only if the
 // office has an unresolved objection.
-func (c *Case) Requires(m *procedure.Machine, name string) bool {
-	now := Facts{Case: c, Instant: c.At}
+func (c *Case) Requires(m *procedure.Machine, cal *calendar.Calendar, name string) bool {
+	now := Facts{Case: c, Instant: c.At, Calendar: cal}
 	return slices.ContainsFunc(m.States, func(state *procedure.State) bool {
 		declared := state.Child(name)
 		return declared != nil && now.IsRequiredBy(state, declared)

@@ -17,13 +17,25 @@ type Facts struct {
 	Draft   *journal.Entry // the entry being decided; nil if there is no input
 	To      string         // the destination state; "" if the state does not change
 	Instant time.Time      // timer expiries after this time are ignored
-	Zone    calendar.Zone  // the time zone in which days are counted
+	// Calendar is the district's calendar, in which days are counted. If it is nil, days begin at midnight UTC, and
+	// due() fails.
+	Calendar *calendar.Calendar
 	// ReadsOnlyCurrent matters when another office has objected, and has then been asked again. Guards normally still
 	// see the old objection. With this flag, they see only the latest request.
 	//
 	// It is set for transitions that fire as soon as any office answers. They must not act on an objection that is
 	// being reconsidered.
 	ReadsOnlyCurrent bool
+}
+
+// DistrictCalendar returns f.Calendar.
+func (f *Facts) DistrictCalendar() *calendar.Calendar { return f.Calendar }
+
+func (f *Facts) zone() calendar.Zone {
+	if f.Calendar == nil {
+		return calendar.Zone{}
+	}
+	return f.Calendar.Zone()
 }
 
 // Has reports whether a field is set, personal fields included.

@@ -35,11 +35,11 @@ func (c *Case) keepFee() {
 
 // WithCurrentValues returns c with the computed values that a transition at now would give it, such as a penalty that
 // has grown since the last entry. The result shares memory with c, and must not be modified.
-func (c *Case) WithCurrentValues(m *procedure.Machine, zone calendar.Zone, now time.Time) *Case {
+func (c *Case) WithCurrentValues(m *procedure.Machine, cal *calendar.Calendar, now time.Time) *Case {
 	if len(m.Formulas) == 0 || c.Ended() {
 		return c
 	}
-	facts := Facts{Case: c, Draft: &journal.Entry{}, Instant: calendar.Later(now, c.At), Zone: zone}
+	facts := Facts{Case: c, Draft: &journal.Entry{}, Instant: calendar.Later(now, c.At), Calendar: cal}
 	facts.Recompute(m)
 
 	current := *c
@@ -123,7 +123,7 @@ func (f *Facts) Received() calendar.Date {
 	if !rules.DatesEachApplication() {
 		earlier = f.Case.Predecessor.FirstOpened
 	}
-	return f.Zone.DateOf(calendar.Earliest(arrived, earlier))
+	return f.zone().DateOf(calendar.Earliest(arrived, earlier))
 }
 
 // DaysOver returns the number of calendar days from the due date of the named timer until f.Instant, or until the timer
@@ -139,8 +139,8 @@ func (f *Facts) DaysOver(declared string) int64 {
 	if !timer.Active {
 		end = timer.Stopped
 	}
-	lastDay := f.Zone.DateOf(timer.Due.Add(-calendar.Tick)) // a limit that ends at 24:00 is due on the day before
-	daysAfter := func(at time.Time) int64 { return int64(max(0, f.Zone.DateOf(at)-lastDay)) }
+	lastDay := f.zone().DateOf(timer.Due.Add(-calendar.Tick)) // a limit that ends at 24:00 is due on the day before
+	daysAfter := func(at time.Time) int64 { return int64(max(0, f.zone().DateOf(at)-lastDay)) }
 
 	days := daysAfter(end)
 	for _, pause := range timer.PausesSince(timer.Due) {

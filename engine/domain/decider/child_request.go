@@ -435,7 +435,7 @@ func (d *decider) checkRecall(child *casefile.Child, officer string) error {
 func (d *decider) isIndispensable(child *casefile.Child) bool {
 	declared := declaration(d.m, child)
 	if declared.IsRequest() {
-		return d.c.Requires(d.m, child.Name)
+		return d.requires(child.Name)
 	}
 
 	isTrue, err := d.evalGuard(declared.When)

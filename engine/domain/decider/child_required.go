@@ -212,7 +212,7 @@ func (d *env) waitToRepeat() *procedure.State {
 		// The case has waited for the request if it entered a waiting state afterwards, or was in such a state when it
 		// asked.
 		wasAwaited := enteredSeq > ch.Requested || (askedIn != nil && awaitsRequests(askedIn))
-		return ch.IsAskedWithoutTransition && !wasAwaited && d.c.IsCurrent(&ch) && d.c.Requires(d.m, ch.Name)
+		return ch.IsAskedWithoutTransition && !wasAwaited && d.c.IsCurrent(&ch) && d.requires(ch.Name)
 	}
 	if !slices.ContainsFunc(d.c.Children, isUnawaited) || d.isDecided() || !d.canSkipWait() {
 		return nil

@@ -134,7 +134,7 @@ func (w *world) correctGas(t *testing.T, when string) {
 
 func TestCorrectingFieldDuringConsultationRequestsNewlyRequiredOpinionInSameState(t *testing.T) {
 	w := consultedStall(t, "gas=false width=3 opens_on=2026-03-20")
-	if w.c.Requires(w.m, "fire") || !w.c.Requires(w.m, "roads") {
+	if w.c.Requires(w.m, nil, "fire") || !w.c.Requires(w.m, nil, "roads") {
 		t.Error("only the roads office is required for a stall without gas")
 	}
 

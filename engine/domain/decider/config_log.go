@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
@@ -171,7 +172,9 @@ func (d *env) pickSuccessor(successors []string) string {
 // timers, any suspension, and work that ended late. It records the new dates in the journal entry e, and emits e.
 func (d *decider) recomputeTimers(e *journal.Entry, former *calendar.Calendar) error {
 	e.Event = journal.EventRecompute
-	d.setFacts(nil, "", e.At)
+	if err := d.recomputeDates(e); err != nil {
+		return err
+	}
 	for _, name := range d.activeTimers() {
 		if err := d.recomputeTimer(e, d.draftTimer(e, name)); err != nil {
 			return err
@@ -195,6 +198,18 @@ func (d *decider) recomputeTimers(e *journal.Entry, former *calendar.Calendar) e
 	}
 	e.TimerChanges = append(e.TimerChanges, recalculations...)
 	return d.emit(e)
+}
+
+// recomputeDates adds to e the computed values that the new calendar changes, and moves the timers that depend on
+// them. It also prepares d.facts.
+func (d *decider) recomputeDates(e *journal.Entry) error {
+	if !slices.ContainsFunc(d.m.Formulas, (*procedure.Formula).ReadsCalendar) {
+		d.setFacts(nil, "", e.At)
+		return nil
+	}
+	d.setFacts(e, "", e.At)
+	d.facts.Recompute(d.m)
+	return d.moveUntilDates(e)
 }
 
 // recomputeTimer recalculates the dates of an active timer after the district's calendar has changed, and records them

@@ -40,7 +40,7 @@ func (d *env) compute(e *journal.Entry, on occasion, instant time.Time) (refused
 
 	// A confirmation starts with the values of its request, which may have been computed from other facts.
 	e.Data = slices.DeleteFunc(e.Data, journal.FieldValue.IsComputed)
-	facts := &casefile.Facts{Case: d.c, Draft: e, Instant: instant, Zone: d.cal.Zone()}
+	facts := &casefile.Facts{Case: d.c, Draft: e, Instant: instant, Calendar: d.cal}
 	for _, formula := range d.m.Formulas {
 		refused = joinRefusals(refused, d.computeField(formula, facts, on))
 	}
@@ -59,7 +59,7 @@ func (d *env) followTimers(e *journal.Entry) {
 	if len(d.m.Formulas) == 0 || len(e.TimerChanges) == 0 || !takesValues || e.OpensSuccessor() {
 		return
 	}
-	facts := casefile.Facts{Case: d.c, Draft: e, Instant: e.EffectiveAt(), Zone: d.cal.Zone()}
+	facts := casefile.Facts{Case: d.c, Draft: e, Instant: e.EffectiveAt(), Calendar: d.cal}
 	facts.Recompute(d.m)
 }
 
@@ -245,8 +245,9 @@ func (d *env) refuseTyped(field *procedure.Field) error {
 }
 
 var formulaFailures = map[procedure.GuardReason]i18n.Text{
-	procedure.DivisionByZero: i18n.T("its formula divides by zero"),
-	procedure.Overflow:       i18n.T("the number is too large"),
+	procedure.DivisionByZero:  i18n.T("its formula divides by zero"),
+	procedure.Overflow:        i18n.T("the number is too large"),
+	procedure.OutsideCalendar: i18n.T("it counts working days that the district's calendar does not cover"),
 }
 
 // refuseFormula returns the refusal for a formula that has failed in the entry e. It names the inputs that e gives or,

@@ -42,7 +42,7 @@ func (d *env) checkLength() error {
 func (d *env) checkRoomForRequest(name string) error {
 	declared := d.askableRequest(name)
 	isWork := declared != nil && !declared.IsOpinion()
-	if !d.rules().LimitsLength() || isWork || d.c.Requires(d.m, name) || d.c.Objection(name) != nil {
+	if !d.rules().LimitsLength() || isWork || d.requires(name) || d.c.Objection(name) != nil {
 		return nil
 	}
 	if len(d.c.Children) < maxRequests {

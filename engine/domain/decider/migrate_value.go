@@ -25,7 +25,7 @@ func (d *decider) migrateValues(e *journal.Entry, oldVersion *procedure.Machine)
 	isTyped := fee != nil && fee.Source != journal.Computed && fee.Source != journal.Kept
 	e.Migration.KeepsFee = hasOtherFormula && isTyped
 
-	facts := &casefile.Facts{Case: d.c, Draft: e, Instant: e.At, Zone: d.cal.Zone()}
+	facts := &casefile.Facts{Case: d.c, Draft: e, Instant: e.At, Calendar: d.cal}
 	for _, formula := range d.m.Formulas {
 		name := formula.Field.Name
 		if formula.IsPersonal() || (name == procedure.FeeDue && isTyped) {

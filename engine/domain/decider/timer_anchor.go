@@ -93,7 +93,8 @@ func (d *decider) moveStartDate(e *journal.Entry, t *sla.Timer) error {
 		return nil
 	}
 	if err := d.checkStartDate(moved.Limit); err != nil {
-		if e.Kind == journal.ChildEnded { // the news cannot be refused, so the timer keeps its date
+		// News and a new calendar cannot be refused, so the timer keeps its date.
+		if e.Kind == journal.ChildEnded || e.Kind == journal.Recomputed {
 			return nil
 		}
 		return err

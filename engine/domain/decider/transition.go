@@ -351,10 +351,15 @@ func (d *decider) evalGuard(g *procedure.Guard) (bool, error) {
 // setFacts prepares d.facts, the data that guards read along with the case. e is the journal entry that holds the new
 // input, or nil. destination names the state being entered, or is "". The guards are evaluated at instant.
 func (d *decider) setFacts(e *journal.Entry, destination string, instant time.Time) {
-	d.facts = casefile.Facts{Case: d.c, Draft: e, To: destination, Instant: instant}
-	if d.cal != nil { // some checks of rights need no calendar
-		d.facts.Zone = d.cal.Zone()
+	d.facts = casefile.Facts{Case: d.c, Draft: e, To: destination, Instant: instant, Calendar: d.cal}
+}
+
+// requires reports whether the case must send the named request; see [casefile.Case.Requires].
+func (d *env) requires(request string) bool {
+	if !d.rules().RequiresOpinionsByLocalDay() {
+		return d.c.Requires(d.m, nil, request)
 	}
+	return d.c.Requires(d.m, d.cal, request)
 }
 
 // refuseFailedGuard returns the refusal for a transition whose guard failed to evaluate with err.

@@ -17,6 +17,6 @@ func (h *History) IsBarred() bool {
 		}
 	}
 	state := h.Machine.State(c.State) // nil only in a forged journal
-	facts := &casefile.Facts{Case: c, Instant: c.At, Zone: h.Calendar.Zone()}
+	facts := &casefile.Facts{Case: c, Instant: c.At, Calendar: h.Calendar}
 	return len(running) > 0 && state != nil && h.Machine.IsBarred(state, facts, running)
 }

@@ -86,14 +86,15 @@ func (m *Machine) waitsForExpiryOf(timer string) bool {
 // noFacts describes a case that has no values and no past.
 type noFacts struct{}
 
-func (noFacts) Has(string) bool                { return false }
-func (noFacts) Value(string) Value             { return Value{} }
-func (noFacts) Visits(string) int64            { return 1 }
-func (noFacts) Count(string) int64             { return 0 }
-func (noFacts) Child(string) (string, Outcome) { return "", "" }
-func (noFacts) Outcomes() []Outcome            { return nil }
-func (noFacts) Overdue(string) bool            { return false }
-func (noFacts) Expired(string) bool            { return false }
-func (noFacts) Classes() []string              { return nil }
-func (noFacts) Received() calendar.Date        { return 0 }
-func (noFacts) DaysOver(string) int64          { return 0 }
+func (noFacts) Has(string) bool                      { return false }
+func (noFacts) Value(string) Value                   { return Value{} }
+func (noFacts) Visits(string) int64                  { return 1 }
+func (noFacts) Count(string) int64                   { return 0 }
+func (noFacts) Child(string) (string, Outcome)       { return "", "" }
+func (noFacts) Outcomes() []Outcome                  { return nil }
+func (noFacts) Overdue(string) bool                  { return false }
+func (noFacts) Expired(string) bool                  { return false }
+func (noFacts) Classes() []string                    { return nil }
+func (noFacts) Received() calendar.Date              { return 0 }
+func (noFacts) DaysOver(string) int64                { return 0 }
+func (noFacts) DistrictCalendar() *calendar.Calendar { return nil }

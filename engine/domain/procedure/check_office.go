@@ -146,7 +146,7 @@ func (c *compiler) checkStepGuards() {
 		for _, step := range state.Steps {
 			path := "states." + state.Name + ".steps." + step.Name + ".within"
 			for i, guarded := range step.Within.Limits {
-				if guarded.When.mentions(historyVariables...) || guarded.When.mentions("received") {
+				if guarded.When.mentions(historyVariables...) || guarded.When.mentions("received", calendarVariable) {
 					c.addError("C04", itemPath(path, i, len(step.Within.Limits))+".when", "when", wantStepGuard)
 				}
 			}

@@ -39,6 +39,9 @@ func (f *Formula) Reads(field string) bool { return f.expression.Reads(field) }
 // ReadsReceipt reports whether the formula itself reads the day of receipt.
 func (f *Formula) ReadsReceipt() bool { return f.expression.mentions("received") }
 
+// ReadsCalendar reports whether the formula itself counts in the district's calendar, as due() does.
+func (f *Formula) ReadsCalendar() bool { return f.expression.mentions(calendarVariable) }
+
 // ReadsTimer reports whether the formula itself reads the named timer.
 func (f *Formula) ReadsTimer(timer string) bool {
 	return strings.Contains(f.expression.Source, "clocks."+timer+".")

@@ -26,6 +26,22 @@ type valuesOf struct {
 func (v valuesOf) Has(field string) bool   { return v.texts[field] != "" }
 func (v valuesOf) Received() calendar.Date { return calendar.DateOf(2026, time.March, 4) }
 
+// DistrictCalendar returns a calendar of 2026 whose only days off are weekends and Monday 9 March.
+func (v valuesOf) DistrictCalendar() *calendar.Calendar {
+	days, _ := calendar.ParseWeekdays("mon-fri")
+	hours, _ := calendar.ParseSession("08:00-17:00")
+	cal, err := calendar.New(calendar.Data{
+		Name: "office", Edition: "1", Title: i18n.Verbatim("Office"),
+		From: calendar.DateOf(2026, time.January, 1), To: calendar.DateOf(2026, time.December, 31),
+		Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Session{hours}}},
+		Closures: []calendar.Closure{{Date: calendar.DateOf(2026, time.March, 9), Title: i18n.Verbatim("Storm")}},
+	})
+	if err != nil {
+		panic(err)
+	}
+	return cal
+}
+
 func (v valuesOf) Value(field string) (value Value) {
 	if v.Has(field) {
 		value, _ = v.m.Field(field).Parse(v.texts[field])
@@ -102,6 +118,24 @@ func TestFormulaIsExactAndRoundsOnce(t *testing.T) {
 		{Integer, "months('2027-02-10', add_days(data.day, -1)) + 1", "day=2027-03-11", "2"},
 		{Date, "add_days(data.day, data.pages / 2)", "day=2026-02-27 pages=9", "2026-03-03"},
 		{Date, "add_days(received, data.pages)", "pages=4294967296", "overflow"},
+		{Date, "add_months(data.day, data.pages)", "day=2026-01-31 pages=1", "2026-02-28"},
+		{Date, "add_months(data.day, data.pages)", "day=2026-03-31 pages=-25", "2024-02-29"},
+		{Date, "add_months(data.day, 1)", "day=2026-02-08", "2026-03-08"}, // a Sunday
+		{Date, "add_months(received, data.pages)", "pages=3999999", "overflow"},
+		{Date, "end_of_month(data.day)", "day=2028-02-01", "2028-02-29"},
+		{Date, "end_of_month(data.day)", "day=9999-12-01", "9999-12-31"},
+		{Integer, "year(data.day) * 100 + month(data.day)", "day=2025-12-31", "202512"},
+		{Date, "due(received, '2 days')", "", "2026-03-06"},
+		{Date, "due(received, '3 days')", "", "2026-03-10"}, // Saturday, Sunday and Monday are days off
+		{Date, "due(received, '4 ngày làm việc')", "", "2026-03-11"},
+		{Date, "due(data.day, '1 month')", "day=2026-01-31", "2026-03-02"},
+		{Date, "due(due(received, '1 week'), '1 day')", "", "2026-03-12"},
+		{Date, "due(data.day, '3 days')", "day=2020-03-04", "2020-03-07"}, // Saturdays outside the calendar
+		{Date, "due(data.day, '3 days')", "day=2026-12-30", "2027-01-02"},
+		{Date, "due(received, '2 years')", "", "2028-03-04"},
+		{Date, "due(data.day, '3 working days')", "day=2026-12-30", "outside_calendar"},
+		{Boolean, "received <= due(data.born, '60 days')", "born=2026-01-03", "1"},
+		{Boolean, "received <= due(data.born, '60 days')", "born=2026-01-02", "0"},
 		{Money, "has(data.area) ? data.area : 7", "", "7"},
 		{Money, "data.pages * data.area", "pages=2", "unknown_fact"},
 		{Money, "1 / data.area", "area=0", "division_by_zero"},
@@ -150,6 +184,19 @@ func TestConditionDropsRemainderOnlyOfWholeNumbers(t *testing.T) {
 	}
 }
 
+func TestConditionWithDueIsDescribedInWords(t *testing.T) {
+	l := withResult(Money, "1")
+	l.Open.When = "received <= due(received, '90 days')"
+	m, diags := l.compile()
+	if m == nil {
+		t.Fatal(brief(diags))
+	}
+	const want = "the day of receipt is at most the last day of 90 days from the day of receipt"
+	if got := m.Open.When.Text().EN; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestLinterFindsFaultsOfFormulas(t *testing.T) {
 	unchanged := func(*licence) {}
 	for _, tt := range []struct {
@@ -168,6 +215,17 @@ func TestLinterFindsFaultsOfFormulas(t *testing.T) {
 		{Date, "data.note", unchanged, "C18 formula"},
 		{Integer, "days('2026-02-30', received)", unchanged, "C22"},
 		{Date, "add_days(data.note, 1)", unchanged, "C18 formula"},
+		{Date, "due(data.note, '1 day')", unchanged, "C18 formula"},
+		{Date, "due(received, data.note)", unchanged, "C18 formula"},
+		{Date, "due(received, '90 dais')", unchanged, "C18 formula"},
+		{Date, "due(received, '0 days')", unchanged, "C18 formula"},
+		{Date, "due(received, '8 working hours')", unchanged, "C18 formula"},
+		{Date, "due(received, '1 day cut-off 15:00')", unchanged, "C18 formula"},
+		{Date, "due(received)", unchanged, "C18 formula"},
+		{Date, "due(received, '1 day', received)", unchanged, "C18 formula"},
+		{Date, "year(received)", unchanged, "C18 formula"},
+		{Boolean, "end_of_month(received) > '2026-02-30'", unchanged, "C22"},
+		{Date, "due(data.born, '60 days')", unchanged, "C86"},
 		{Money, "1e999", unchanged, "C18 formula"},
 		{Money, "round(data.area)", unchanged, "C18 function"},
 		{Enum, "data.size", func(l *licence) {

@@ -51,8 +51,9 @@ func celOf(g *Guard) *celGuard {
 	return compiled
 }
 
-// Facts provides the data of a case to a [Guard]. Every result must come from the case's own journal, so that an
-// auditor can evaluate the guard again. A guard passes only names that its procedure declares.
+// Facts provides the data of a case to a [Guard]. Every result must come from the case's own journal, or from the
+// calendar that the journal names, so that an auditor can evaluate the guard again. A guard passes only names that its
+// procedure declares.
 type Facts interface {
 	// Has reports whether the case has a value for the field, which may hold personal data.
 	Has(field string) bool
@@ -80,6 +81,8 @@ type Facts interface {
 	Received() calendar.Date
 	// DaysOver returns by how many days the timer's latest run has passed its due date, or 0.
 	DaysOver(timer string) int64
+	// DistrictCalendar returns the calendar in which due() counts, or nil if it is not known.
+	DistrictCalendar() *calendar.Calendar
 }
 
 // GuardReason is the reason why a guard could not be evaluated.
@@ -90,6 +93,8 @@ const (
 	DivisionByZero GuardReason = "division_by_zero"
 	// Overflow means that an intermediate result did not fit in 64 bits.
 	Overflow GuardReason = "overflow"
+	// OutsideCalendar means that due() had to count working days that the district's calendar does not cover.
+	OutsideCalendar GuardReason = "outside_calendar"
 	// UnknownFact means that the guard read a field that has no value. [Compile] rejects procedures in which that could
 	// normally happen, but it can still happen in the preview of an incomplete command.
 	UnknownFact GuardReason = "unknown_fact"
@@ -134,6 +139,10 @@ func (g *Guard) Eval(f Facts) (bool, error) {
 func (g *Guard) evalError(err error) *GuardError {
 	if field, ok := errors.AsType[unknownFactError](err); ok {
 		return &GuardError{Guard: g.Source, Reason: UnknownFact, Fact: string(field)}
+	}
+
+	if errors.Is(err, errOutsideCalendar) {
+		return &GuardError{Guard: g.Source, Reason: OutsideCalendar}
 	}
 
 	switch err.Error() {

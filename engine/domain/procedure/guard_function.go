@@ -18,11 +18,10 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// This file implements the arithmetic and the date functions of conditions and formulas.
+// This file implements the arithmetic of conditions and formulas, and lists their functions.
 //
 // CEL's type checker sees every number as an int, so that whole numbers and decimals mix freely. At run time, a whole
-// number is a types.Int, and any other number is a fraction. No operation rounds. A date is a string such as
-// "2026-03-01", so dates sort as text.
+// number is a types.Int, and any other number is a fraction. No operation rounds.
 
 // exactDivide replaces the operator "/" wherever the remainder must not be dropped; see guardCheck.chooseDivision.
 const exactDivide = "@divide"
@@ -32,6 +31,7 @@ const exactDivide = "@divide"
 type function struct {
 	signatures [][]*types.Type
 	call       func(args ...ref.Val) ref.Val
+	dates      int // how many of the first arguments must be dates
 }
 
 var (
@@ -39,7 +39,6 @@ var (
 
 	ofOneNumber  = [][]*types.Type{{numberType, numberType}}
 	ofTwoNumbers = [][]*types.Type{{numberType, numberType, numberType}}
-	ofTwoDates   = [][]*types.Type{{textType, textType, numberType}}
 )
 
 var functions = map[string]function{
@@ -48,7 +47,7 @@ var functions = map[string]function{
 	operators.Multiply: arithmetic(traits.Multiplier.Multiply, (*big.Rat).Mul),
 	operators.Divide:   arithmetic(traits.Divider.Divide, quotient),
 	operators.Modulo:   arithmetic(traits.Modder.Modulo, remainder),
-	exactDivide:        {ofTwoNumbers, func(args ...ref.Val) ref.Val { return exactly(quotient, args[0], args[1]) }},
+	exactDivide:        {signatures: ofTwoNumbers, call: divideExactly},
 
 	operators.Negate: unary((*big.Rat).Neg),
 	"floor":          unary(floor),
@@ -61,10 +60,21 @@ var functions = map[string]function{
 	"min":                   extreme(-1),
 	"max":                   extreme(1),
 
-	"days":     between(func(from, to calendar.Date) int { return int(to - from) }),
-	"months":   between(fullMonths),
-	"years":    between(func(from, to calendar.Date) int { return fullMonths(from, to) / 12 }),
-	"add_days": {[][]*types.Type{{textType, numberType, textType}}, addDays},
+	"days":   between(func(from, to calendar.Date) int { return int(to - from) }),
+	"months": between(fullMonths),
+	"years":  between(func(from, to calendar.Date) int { return fullMonths(from, to) / 12 }),
+
+	"add_days":     shift(func(from calendar.Date, n int) calendar.Date { return from + calendar.Date(n) }),
+	"add_months":   shift(addMonths),
+	"end_of_month": ofDate(textType, func(d calendar.Date) ref.Val { return dateResult(endOfMonth(d)) }),
+	"year":         ofDate(numberType, func(d calendar.Date) ref.Val { return types.Int(d.Year()) }),
+	"month":        ofDate(numberType, monthOf),
+	"due":          {signatures: [][]*types.Type{{textType, textType, calendarType, textType}}, call: due, dates: 1},
+}
+
+// givesDate reports whether f is a function on dates whose result is a date.
+func (f function) givesDate() bool {
+	return f.dates > 0 && f.signatures[0][len(f.signatures[0])-1] == textType
 }
 
 // declareFunctions returns the options that add the functions table to a CEL environment.
@@ -83,7 +93,7 @@ func declareFunctions() (options []cel.EnvOption) {
 
 // arithmetic returns a binary operator that uses CEL's own implementation, whole, unless an operand is a fraction.
 func arithmetic[T any](whole func(T, ref.Val) ref.Val, exact func(z, x, y *big.Rat) *big.Rat) function {
-	return function{ofTwoNumbers, func(args ...ref.Val) ref.Val {
+	return function{signatures: ofTwoNumbers, call: func(args ...ref.Val) ref.Val {
 		if left, ok := args[0].(T); ok && !isFraction(args[1]) {
 			return whole(left, args[1])
 		}
@@ -106,8 +116,11 @@ func exactly(op func(z, x, y *big.Rat) *big.Rat, a, b ref.Val) ref.Val {
 
 func unary(op func(z, x *big.Rat) *big.Rat) function {
 	ofFirst := func(z, x, _ *big.Rat) *big.Rat { return op(z, x) }
-	return function{ofOneNumber, func(args ...ref.Val) ref.Val { return exactly(ofFirst, args[0], args[0]) }}
+	call := func(args ...ref.Val) ref.Val { return exactly(ofFirst, args[0], args[0]) }
+	return function{signatures: ofOneNumber, call: call}
 }
+
+func divideExactly(args ...ref.Val) ref.Val { return exactly(quotient, args[0], args[1]) }
 
 func quotient(z, x, y *big.Rat) *big.Rat {
 	if y.Sign() == 0 {
@@ -133,7 +146,7 @@ func comparison(orders ...types.Int) function {
 	for _, t := range []*types.Type{numberType, textType, types.TimestampType} {
 		signatures = append(signatures, []*types.Type{t, t, types.BoolType})
 	}
-	return function{signatures, func(args ...ref.Val) ref.Val {
+	return function{signatures: signatures, call: func(args ...ref.Val) ref.Val {
 		order, ok := compare(args[0], args[1]).(types.Int)
 		if !ok {
 			return types.NoSuchOverloadErr()
@@ -157,7 +170,7 @@ func extreme(order types.Int) function {
 		signatures = append(signatures,
 			slices.Repeat([]*types.Type{numberType}, n+1), slices.Repeat([]*types.Type{textType}, n+1))
 	}
-	return function{signatures, func(args ...ref.Val) ref.Val {
+	return function{signatures: signatures, call: func(args ...ref.Val) ref.Val {
 		best := args[0]
 		for _, arg := range args[1:] {
 			if compare(arg, best) == ref.Val(order) {
@@ -166,41 +179,6 @@ func extreme(order types.Int) function {
 		}
 		return best
 	}}
-}
-
-// between returns a function of two dates. guardCheck.checkDate has made sure that its arguments are dates.
-func between(count func(from, to calendar.Date) int) function {
-	return function{ofTwoDates, func(args ...ref.Val) ref.Val {
-		from, _ := calendar.ParseDate(fmt.Sprint(args[0].Value()))
-		to, _ := calendar.ParseDate(fmt.Sprint(args[1].Value()))
-		return types.Int(count(from, to))
-	}}
-}
-
-// fullMonths counts the whole months from one date to another. The result is negative if to is the earlier date. As for
-// a time limit, a month from 31 January ends on the last day of February.
-func fullMonths(from, to calendar.Date) int {
-	if to < from {
-		return -fullMonths(to, from)
-	}
-
-	firstYear, firstMonth, day := from.Civil()
-	year, month, _ := to.Civil()
-	months := (year-firstYear)*12 + int(month-firstMonth)
-	if lastOfMonth := calendar.DateOf(year, month+1, 1) - 1; to < min(calendar.DateOf(year, month, day), lastOfMonth) {
-		return months - 1
-	}
-	return months
-}
-
-// addDays adds a number of days, rounded down, to a date. A result outside the years 1 to 9999 is an overflow.
-func addDays(args ...ref.Val) ref.Val {
-	from, _ := calendar.ParseDate(fmt.Sprint(args[0].Value()))
-	days, ok := unary(floor).call(args[1]).(types.Int)
-	if !ok || days < types.Int(calendar.DateOf(1, 1, 1)-from) || days > types.Int(calendar.DateOf(9999, 12, 31)-from) {
-		return types.NewErr("integer overflow")
-	}
-	return types.String((from + calendar.Date(days)).String())
 }
 
 // fraction is the CEL value of a number that is not whole. Its Rat is never modified.

@@ -57,6 +57,8 @@ func (f facts) Expired(timer string) bool { return f.vector.Expired[timer] }
 func (f facts) Classes() []string         { return f.vector.Classes }
 func (f facts) Received() calendar.Date   { return calendar.DateOf(2026, 3, 4) }
 func (f facts) DaysOver(string) int64     { return 0 }
+
+func (f facts) DistrictCalendar() *calendar.Calendar { return nil }
 func (f facts) Child(n string) (string, Outcome) {
 	c := f.Children[n]
 	return c.State, Outcome(c.Outcome)

@@ -10,6 +10,7 @@ import (
 	"cel.dev/cel-go/common/ast"
 	"cel.dev/cel-go/common/operators"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -353,8 +354,8 @@ func (d *describer) happened(e ast.Expr, affirm bool) i18n.Text {
 // operand describes e, one side of a CEL comparison, in plain words. other is the opposite side, which decides how to
 // format a literal, for example as money.
 //
-// Only literals, fields, counters (such as count.sign) and spans of dates can be described. For anything else, operand
-// sets d.failed.
+// Only literals, fields, counters (such as count.sign), spans of dates and due dates can be described. For anything
+// else, operand sets d.failed.
 func (d *describer) operand(e, other ast.Expr) i18n.Text {
 	if e.Kind() == ast.LiteralKind {
 		return d.literal(e, other)
@@ -367,6 +368,11 @@ func (d *describer) operand(e, other ast.Expr) i18n.Text {
 	}
 	if format, isSpan := spanFormats[operator(e)]; isSpan {
 		return i18n.T(format, d.operand(operands(e)[0], e), d.operand(operands(e)[1], e))
+	}
+	if operator(e) == "due" {
+		text, _ := stringLiteral(operands(e)[1])
+		limit, _ := calendar.ParseLimit(text)
+		return i18n.T("the last day of %s from %s", limit.Text(), d.operand(operands(e)[0], e))
 	}
 	// CEL parses has(data.x) as a selection too, but has() does not read the value.
 	if field, ok := selectedField(e, "data"); ok && !e.AsSelect().IsTestOnly() {

@@ -50,8 +50,10 @@ func (ca *caseAudit) feeChange(entry *journal.Entry) i18n.Text {
 	amount := func(value *journal.FieldValue) i18n.Text { return casefile.MoneyText(value.Input().Text, zone) }
 
 	before := ca.replay.CaseBefore(ca.history, entry.Seq)
-	if formula := ca.history.Entries[entry.Seq-1].Machine.Formula(procedure.FeeDue); formula != nil && fee.Source == journal.Replaced {
-		lawful, err := formula.Eval(&casefile.Facts{Case: before, Draft: entry, Instant: entry.EffectiveAt(), Zone: zone})
+	then := &ca.history.Entries[entry.Seq-1]
+	if formula := then.Machine.Formula(procedure.FeeDue); formula != nil && fee.Source == journal.Replaced {
+		facts := casefile.Facts{Case: before, Draft: entry, Instant: entry.EffectiveAt(), Calendar: then.DayCalendar}
+		lawful, err := formula.Eval(&facts)
 		switch {
 		case err != nil: // the formula gives no amount to compare with
 		case lawful == fee.Value:

@@ -28,7 +28,7 @@ func (c *Case) Child(i int) view.Child {
 		Outcome:         view.Outcome(child.Outcome),
 		StateTitle:      c.title(c.childLabels(child.Procedure).States, child.EndState),
 		Due:             TimeOrNull(child.Due),
-		Required:        c.File.IsCurrent(child) && c.File.Requires(c.Machine, child.Name),
+		Required:        c.File.IsCurrent(child) && c.File.Requires(c.Machine, c.Calendar(), child.Name),
 		Replaced:        !c.File.IsCurrent(child),
 		Silent:          child.IsSilent(),
 		ObjectionStands: c.File.Objects(child),

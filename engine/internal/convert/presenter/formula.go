@@ -15,7 +15,7 @@ func (c *Case) current() *casefile.Case { return c.withCurrentValues(c.File) }
 // withCurrentValues returns file with its computed values as of c.Now. They include the answers about personal data that
 // a correction has kept out of the journal, if c.Private has that data.
 func (c *Case) withCurrentValues(file *casefile.Case) *casefile.Case {
-	file = file.WithCurrentValues(c.Machine, c.Calendar().Zone(), c.Now)
+	file = file.WithCurrentValues(c.Machine, c.Calendar(), c.Now)
 	for _, formula := range c.Machine.Formulas {
 		if !formula.IsPersonal() || journal.FindFieldValue(file.Data, formula.Field.Name) != nil {
 			continue
@@ -30,7 +30,7 @@ func (c *Case) withCurrentValues(file *casefile.Case) *casefile.Case {
 
 // answer evaluates a formula about personal data. It reports false if c.Private lacks that data, or if there is no answer.
 func (c *Case) answer(formula *procedure.Formula, facts casefile.Facts) (journal.FieldValue, bool) {
-	facts.Zone = c.Calendar().Zone()
+	facts.Calendar = c.Calendar()
 	textOf := func(v *journal.FieldValue) string { return string(c.PrivateValue(v.Name, v.Commitment)) }
 	inputs, isReadable := facts.WithPersonal(c.Machine, formula, textOf)
 	if !isReadable {
@@ -115,8 +115,8 @@ func (c *Case) feeDifference(before *casefile.Case, after casefile.Facts) string
 		return ""
 	}
 
-	after.Zone = c.Calendar().Zone()
-	was, _ := formula.Eval(&casefile.Facts{Case: before, Instant: after.Instant, Zone: after.Zone}) // zero if it fails
+	after.Calendar = c.Calendar()
+	was, _ := formula.Eval(&casefile.Facts{Case: before, Instant: after.Instant, Calendar: after.Calendar}) // 0 on failure
 	is, err := formula.Eval(&after)
 	due := after.Value(procedure.FeeDue).Int
 	if err != nil || is == was || is.Int == due {
