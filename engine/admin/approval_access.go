@@ -43,7 +43,7 @@ type RestoredWebhook struct {
 	IsReinstated bool   `json:"reinstated"` // whether this request reinstated the webhook
 }
 
-// storedToken holds the fields that an approval reads from an item of [kv.Token], which package signin writes.
+// storedToken holds the fields that this package reads from an item of [kv.Token], which package signin writes.
 type storedToken struct {
 	Officer string        `json:"officer"`
 	Service *view.Service `json:"service"`
@@ -52,7 +52,7 @@ type storedToken struct {
 	Epoch   string        `json:"epoch"`
 }
 
-// storedWebhook holds the fields that an approval reads from an item of [kv.Webhook], which package webhook writes.
+// storedWebhook holds the fields that this package reads from an item of [kv.Webhook], which package webhook writes.
 type storedWebhook struct {
 	URL   string
 	Added time.Time

@@ -96,9 +96,9 @@
 //   - If a district delegates to a unit but nobody administers both districts, those delegates can be managed only from
 //     the command line.
 //   - A token can load a district file, without a second factor.
-//   - Passwords do not carry over when districts merge, because the old district's administrator could have set a
-//     password for any officer ID. Officers need an invitation to the merged district. Their sessions and tokens stay
-//     valid until they redeem that invitation or their login changes.
+//   - When districts merge, an officer who keeps the same ID and login keeps a password that was set before the merger
+//     was scheduled. The old district's administrator could have set that password; its configuration log would show
+//     the invitation. Sessions and tokens stay valid until the officer redeems a new invitation or their login changes.
 //   - Each node counts failed attempts separately, in memory.
 //   - Two nodes that get the same password and code at the same moment may both accept the code.
 //   - Somebody who keeps guessing can stop an officer from signing in on a new browser. An invitation lets the officer

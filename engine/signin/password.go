@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"errors"
+	"slices"
 	"time"
 
 	"golang.org/x/crypto/argon2"
@@ -15,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/service/districtconfig"
 	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -28,7 +30,14 @@ type credentials struct {
 	Memory uint32 `json:"memory"`           // in KiB
 	Factor []byte `json:"factor,omitempty"` // the TOTP secret, or nil if the officer has no second factor
 	PasswordInfo
+	// Invited is when an invitation last set the password, if the officer has changed the password since.
+	Invited time.Time `json:"invited,omitzero"`
+	// If InheritedPassword is set, no other field is; see [Access.loadInherited].
+	districtconfig.InheritedPassword
 }
+
+// invited returns when an invitation last set the password.
+func (c *credentials) invited() time.Time { return cmp.Or(c.Invited, c.Since) }
 
 // PasswordInfo records when and how an officer's password was set. If the officer set it through an invitation link, By
 // is the person who issued that link. By is zero if the link came from the command line, or if the officer has changed
@@ -58,6 +67,9 @@ func (a *Access) loadCredentials(ctx context.Context, who view.Identity) (creden
 		return credentials{}, err
 	}
 
+	if stored.From != "" {
+		return a.loadInherited(ctx, who, stored.InheritedPassword)
+	}
 	if stored.Key == nil { // see Client.Reset
 		return credentials{}, errUnauthenticated()
 	}
@@ -67,6 +79,31 @@ func (a *Access) loadCredentials(ctx context.Context, who view.Identity) (creden
 		return credentials{}, err
 	}
 	if !hasServed {
+		return credentials{}, errUnauthenticated()
+	}
+	return stored, nil
+}
+
+// loadInherited is loadCredentials for an officer who has kept the password of a former district in a merger.
+func (a *Access) loadInherited(
+	ctx context.Context, who view.Identity, inherited districtconfig.InheritedPassword,
+) (credentials, error) {
+	roster, err := a.roster(ctx, who.District)
+	if err != nil {
+		return credentials{}, err
+	}
+	if !roster.HasServedSince(who.Officer, inherited.Merged) {
+		return credentials{}, errUnauthenticated()
+	}
+	if !slices.Contains(roster.Organisation.Continues(), inherited.From) { // only altered data could say so
+		return credentials{}, errUnauthenticated()
+	}
+
+	stored, err := a.loadCredentials(ctx, view.Identity{District: inherited.From, Officer: who.Officer})
+	if err != nil {
+		return credentials{}, err
+	}
+	if stored.invited().After(inherited.Scheduled) {
 		return credentials{}, errUnauthenticated()
 	}
 	return stored, nil
@@ -392,8 +429,8 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 		return Invitation{}, err
 	}
 
-	// Reject the invitation if its district has since been merged into another, because a password in the old district
-	// cannot be used to sign in.
+	// Reject the invitation if its district has since been merged into another, because nobody signs in to the old
+	// district any more.
 	lineage, err := a.lineageDistricts(ctx, stored.district)
 	if err != nil {
 		return Invitation{}, err
@@ -555,8 +592,8 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 		}
 	}
 
-	// The session may date from before the officer's district was merged into another. Passwords do not carry over in a
-	// merger, so use the current district.
+	// The session may date from before the officer's district was merged into another. The new password belongs to
+	// the current district.
 	lineage, err := a.lineageDistricts(ctx, who.District)
 	if err != nil {
 		return err
@@ -595,7 +632,7 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 	if err != nil {
 		return err
 	}
-	renewed := credentials{Factor: current.Factor, PasswordInfo: PasswordInfo{Since: now}}
+	renewed := credentials{Factor: current.Factor, Invited: current.invited(), PasswordInfo: PasswordInfo{Since: now}}
 	return a.saveCredentials(ctx, who, password, renewed)
 }
 

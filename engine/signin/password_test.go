@@ -266,15 +266,17 @@ func TestWeakPasswordsAreRefused(t *testing.T) {
 
 // The administrator of a merged district could have set a password for any officer ID, even one that belongs to
 // somebody else in the new ward.
-func TestDistrictMergerInvalidatesPasswordsButKeepsSessions(t *testing.T) {
+func TestDistrictMergerKeepsPasswordsAndSessions(t *testing.T) {
 	o := newOffice(t)
 	o.accept("binh", "")
 	in := signin.Credentials{Login: "binh", Password: password}
 	session, _, err := o.SignIn(t.Context(), in)
 	must(t, err)
 	o.load(replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
-	for _, in.District = range []string{"", "ward", "merged"} {
-		o.refused(errs.ErrUnauthenticated, in)
+	in.District = "ward"
+	o.refused(errs.ErrUnauthenticated, in)
+	for _, in.District = range []string{"", "merged"} {
+		o.signsIn("after the merger", in)
 	}
 	who, err := o.AuthenticateSession(t.Context(), session)
 	must(t, err)

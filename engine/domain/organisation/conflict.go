@@ -13,14 +13,52 @@ import (
 // edits of base. Conflicts returns a sorted description of each thing that they changed in different ways, such as "the
 // unit “desk”".
 //
-// It is also a conflict if one file changes an officer, a unit or a procedure that the other file removes. If there are
-// no conflicts, [Merge] keeps the changes of both files.
+// It is also a conflict if one file changes an officer, a unit or a procedure that the other file removes, or gives an
+// officer a post that the other has taken away. If there are no conflicts, [MergeYielding] keeps the changes of both
+// files.
 func Conflicts(base, edited, current *File) []i18n.Text {
+	names := slices.Concat(undone(base, edited, current), undone(base, current, edited))
+
+	base, edited, current = withoutAnyLosses(base, edited, current)
 	inBase := base.parts(nil)
 	bothChanged := func(p part, inEdited, inCurrent any) bool {
 		return !reflect.DeepEqual(inBase[p], inEdited) && !reflect.DeepEqual(inBase[p], inCurrent)
 	}
-	return differing(edited.parts(base), current.parts(base), bothChanged)
+	names = append(names, differing(edited.parts(base), current.parts(base), bothChanged)...)
+
+	slices.SortFunc(names, byEnglish)
+	return slices.Compact(names)
+}
+
+// undone names the officers and the leave that changed alters in vain, because of what the staff has lost in other.
+// Both files are edits of base.
+func undone(base, changed, other *File) []i18n.Text {
+	kept := changed.WithoutLosses(base, other)
+	old := base.Posts()
+	names := Holders(deleteAll(changed.PostsNotIn(kept), func(p Post) bool { return slices.Contains(old, p) }))
+
+	people, oldPeople := changed.People(), base.People()
+	for _, id := range slices.Sorted(maps.Keys(people)) {
+		if !kept.HasOfficer(id) && people[id] != oldPeople[id] {
+			names = append(names, i18n.T("the officer “%s”", id))
+		}
+	}
+	for _, leave := range changed.Leave {
+		isCancelled := kept.leaveLike(leave) == nil && kept.HasOfficer(leave.Officer)
+		if isCancelled && !reflect.DeepEqual(base.leaveLike(leave), &leave) {
+			names = append(names, i18n.T("the leave of “%s”", leave.Officer))
+		}
+	}
+	return names
+}
+
+// Holders names the officers of posts as [Conflicts] does, each once.
+func Holders(posts []Post) (names []i18n.Text) {
+	for _, post := range posts {
+		names = append(names, i18n.T("the officer “%s”", post.Officer))
+	}
+	slices.SortFunc(names, byEnglish)
+	return slices.Compact(names)
 }
 
 // Differences compares two versions of a district's configuration. It returns a sorted description of each thing that

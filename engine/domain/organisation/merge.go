@@ -14,19 +14,29 @@ import (
 // the configuration now.
 //
 // If both sides changed the same value, the edited file wins. An officer whom either side removed is removed from the
-// whole result.
+// whole result. So is a role that the edited file takes from an officer; see [File.WithoutLosses].
 //
 // Merge returns an [i18n.Error] if the two sides gave the same new id to different people. It does not validate the
 // result; call [File.Check] for that. The three files must not be used again, because Merge modifies them and the
 // result shares their memory.
 func Merge(base, edited, current *File) (*File, error) {
-	return mergeFiles(false, base, edited, current)
+	return mergeFiles(false, base.WithoutLosses(base, edited), edited, current.WithoutLosses(base, edited))
 }
 
 // MergeYielding is like [Merge], except that the current file wins if both files changed the same value. Anything
-// removed in the edited file is still removed.
+// removed in the edited file is still removed. What the staff has lost in the current file stays lost too, even if the
+// edited file moves the officer.
 func MergeYielding(base, edited, current *File) (*File, error) {
+	base, edited, current = withoutAnyLosses(base, edited, current)
 	return mergeFiles(true, base, edited, current)
+}
+
+// withoutAnyLosses returns copies of the three files of a merge, each without what the staff has lost in edited or in
+// current. A loss then no longer looks like a change to its unit. For example, if a head leaves early, the successor
+// whom edited names is still appointed.
+func withoutAnyLosses(base, edited, current *File) (_, _, _ *File) {
+	return base.WithoutLosses(base, edited).WithoutLosses(base, current),
+		edited.WithoutLosses(base, current), current.WithoutLosses(base, edited)
 }
 
 // mergeFiles implements the three-way merge of district files for [Merge] and [MergeYielding]. In a conflict the edited

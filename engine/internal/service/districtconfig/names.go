@@ -74,19 +74,19 @@ func (svc *Service) DisplayNames(ctx context.Context, district string) (*present
 // officer id, and a zero Person erases the name.
 //
 // Names are stored outside the log so that they can be erased, and the log records only their salted hashes. Both are
-// written in one transaction.
+// written in one transaction, together with items.
 func (svc *Service) AppendWithNames(
 	ctx context.Context, district string, people map[string]organisation.Person, author string,
-	changes func(*configlog.State, time.Time) ([]configlog.Record, error),
+	changes func(*configlog.State, time.Time) ([]configlog.Record, error), items ...store.Item,
 ) (configLogUpdate, error) {
-	return svc.appendWithNames(ctx, district, people, author, changes, *svc.config.Hooks)
+	return svc.appendWithNames(ctx, district, people, author, changes, *svc.config.Hooks, items...)
 }
 
 // appendWithNames implements [Service.AppendWithNames]. hooks lists the plugins to notify of changed names, and may be
 // nil. A plugin can return further items to store with the names, such as a security alert.
 func (svc *Service) appendWithNames(
 	ctx context.Context, district string, people map[string]organisation.Person, author string,
-	changes func(*configlog.State, time.Time) ([]configlog.Record, error), hooks plugin.List,
+	changes func(*configlog.State, time.Time) ([]configlog.Record, error), hooks plugin.List, items ...store.Item,
 ) (configLogUpdate, error) {
 	defer svc.names.Delete(district)
 
@@ -108,7 +108,7 @@ func (svc *Service) appendWithNames(
 			return nil, nil, err
 		}
 		records, err = state.WithNames(records, update.names, update.logins, author, now)
-		return records, append(update.items, alerts...), err
+		return records, slices.Concat(update.items, alerts, items), err
 	}
 	return svc.appendChange(ctx, district, withNames)
 }

@@ -26,6 +26,8 @@ import (
 type Plan struct {
 	// At is the start of the scheduled date in the district's time zone.
 	At time.Time `json:"at"`
+	// Made is when File was scheduled. It is zero in a plan of release 0.12.0 or earlier.
+	Made time.Time `json:"made,omitzero"`
 	// By is the author to record in the configuration log.
 	By string `json:"by"`
 	// Name is the name of the district file.

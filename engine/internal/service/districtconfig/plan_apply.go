@@ -192,12 +192,11 @@ func (svc *Service) applyFile(ctx context.Context, plan *Plan) error {
 		return err
 	}
 
-	if err := svc.DropPlan(ctx, plan, plan.By); err != nil {
+	// Take over the files scheduled for districts that have been merged into this one. Do that while the plan is still
+	// stored, so that it is repeated after a crash. Pass the zero time to keep this district's own files, because
+	// ApplyPlans may be about to apply another of them.
+	if err := svc.dropSuperseded(ctx, &loaded, time.Time{}); err != nil {
 		return err
 	}
-
-	// Cancel any files scheduled for districts that have been merged into this one. Pass the zero time to keep this
-	// district's own files, because ApplyPlans may be about to apply another of them.
-	_, err = svc.dropSuperseded(ctx, &loaded, time.Time{})
-	return err
+	return svc.DropPlan(ctx, plan, plan.By)
 }

@@ -2,12 +2,14 @@ package districtconfig
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/runtime/directory"
 )
 
@@ -26,11 +28,33 @@ func (p *Plan) Merges() []string {
 	return slices.DeleteFunc(merged, func(district string) bool { return slices.Contains(before, district) })
 }
 
+// mergesAny reports whether one of districts is among [Plan.Merges].
+func (p *Plan) mergesAny(districts ...string) bool {
+	return slices.ContainsFunc(districts, func(district string) bool {
+		return bytes.Contains(p.File, []byte(district)) && slices.Contains(p.Merges(), district)
+	})
+}
+
+// Title returns the title that the plan's file gives its district, or else the district's id.
+func (p *Plan) Title() i18n.Text {
+	return cmp.Or(source.District(p.Name, p.File).Title, i18n.Verbatim(p.District))
+}
+
 // PlansConcerning is like [Service.Plans] for one district, but adds the plans that will merge it into another
-// district. The other district may not exist yet, and then has no history in which to find them.
+// district. The other district may not exist yet, and then has no history in which to find them. For a province, it
+// adds the mergers of its members.
 func (svc *Service) PlansConcerning(ctx context.Context, district string) ([]Plan, error) {
+	state, err := svc.ConfigLog(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	isProvince := state.Timeline.Latest().Wards() != nil
+
 	return svc.findPlans(ctx, func(p *Plan) bool {
-		return p.District == district || slices.Contains(p.Merges(), district)
+		if p.District == district || p.mergesAny(district) {
+			return true
+		}
+		return isProvince && len(p.Merges()) > 0 && source.District(p.Name, p.File).Province == district
 	})
 }
 
@@ -55,7 +79,7 @@ func (svc *Service) checkMergerIsNew(ctx context.Context, continued []string, re
 
 	isContinued := func(district string) bool { return slices.Contains(continued, district) }
 	plans, err := svc.findPlans(ctx, func(p *Plan) bool {
-		return p.key() != replaced && p.At.After(now) && slices.ContainsFunc(p.Merges(), isContinued)
+		return p.key() != replaced && p.At.After(now) && p.mergesAny(continued...)
 	})
 	if err != nil {
 		return err
