@@ -209,7 +209,23 @@ func (d *decider) recomputeDates(e *journal.Entry) error {
 	}
 	d.setFacts(e, "", e.At)
 	d.facts.Recompute(d.m)
-	return d.moveUntilDates(e)
+	if err := d.moveUntilDates(e); err != nil {
+		return err
+	}
+
+	// If a timer has counted from the old date all along, its original due date was never right either.
+	for i := range e.TimerChanges {
+		change := &e.TimerChanges[i]
+		timer := d.c.Timer(change.Timer)
+		first := d.firstLimit(timer)
+		isAsStarted := timer.Run == 1 && first.From == timer.Limit.From && timer.LimitIndex == timer.FirstLimitIndex
+		if timer.Limit.Since != "" && isAsStarted {
+			first.From = change.Limit.From
+			change.Kind, change.LimitIndex = sla.Correct, timer.LimitIndex
+			change.FirstLimit, change.FirstDue = first, timer.FirstDue // recomputeTimer then counts FirstDue again
+		}
+	}
+	return nil
 }
 
 // recomputeTimer recalculates the dates of an active timer after the district's calendar has changed, and records them
