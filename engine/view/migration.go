@@ -82,10 +82,11 @@ type MigrationCase struct {
 	// Dues describes in words each time limit that changes. If no limit changes, it has one element with the due date
 	// that the case keeps.
 	Dues []string `json:"dues"`
-	// FeeBefore and FeeAfter are the case's fee_due before and after the migration, in decimal digits. Each is omitted if
-	// there is no such amount, or if the case stays on the old version.
+	// FeeBefore is the case's fee before the migration, in decimal digits. It is omitted if the case has no amount of its
+	// own, or stays on the old version.
 	FeeBefore string `json:"fee_before,omitempty"`
-	FeeAfter  string `json:"fee_after,omitempty"`
+	// FeeAfter is like FeeBefore, but after the migration.
+	FeeAfter string `json:"fee_after,omitempty"`
 	// Fee says in words what happens to the fee. It is omitted if FeeBefore and FeeAfter are.
 	Fee string `json:"fee,omitempty"`
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/internal/test/generate"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -17,13 +18,17 @@ import (
 func TestCache(t *testing.T) { law(cacheLaw).check(t) }
 
 func cacheLaw(r *rapid.T, isPlanted bool) string {
+	question := rapid.SampledFrom(questions).Draw(r, "question")
 	w := newWorld(r, nil)
-	number := w.open(east, w.application())
+	application := w.application()
+	if w.openingForm.Field("phone") != nil {
+		application = with(application, "phone", "0900000001")
+	}
+	number := w.open(east, application)
 	running := w.Engine
 	if rapid.Bool().Draw(r, "another server") {
 		running = w.newEngine()
 	}
-	question := rapid.SampledFrom(questions).Draw(r, "question")
 	first := question.ask(w, running, number)
 
 	for range rapid.IntRange(1, 4).Draw(r, "rounds") {
@@ -65,6 +70,10 @@ var questions = []question{
 	}},
 	{"the overview", func(w *world, server *engine.Engine, _ string) string {
 		return asJSON(w)(report.For(head(server)).Overview(w.r.Context(), report.OverviewQuery{Urgent: true, Findings: true}))
+	}},
+	{"whom to ring", func(w *world, server *engine.Engine, _ string) string {
+		desk := server.As(view.Identity{District: east, Officer: "an"})
+		return asJSON(w)(notification.For(desk).Calls(w.r.Context()))
 	}},
 	{"the report", func(w *world, server *engine.Engine, _ string) string {
 		return asJSON(w)(report.For(head(server)).Report(w.r.Context(), report.ReportQuery{All: true}))

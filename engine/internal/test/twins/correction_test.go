@@ -22,7 +22,7 @@ import (
 //   - The due dates in [world.settledDues] stay.
 //   - A route that was taken is not chosen again. If the mistake has changed the route, only the values are compared.
 //   - A correction asks for an opinion that has become necessary, so that request is due later. It recalls none.
-//   - An ended case keeps its due dates.
+//   - An office gets one working day if the right date of its opinion leaves it no time (LANGUAGE.md).
 func TestCorrection(t *testing.T) { law(correctionLaw).check(t) }
 
 func correctionLaw(r *rapid.T, isPlanted bool) string {
@@ -61,10 +61,15 @@ func correctionLaw(r *rapid.T, isPlanted bool) string {
 		return differences(want.only("value is_", "value size"), got.only("value is_", "value size"))
 	}
 	intended := slices.Concat(w.settledDues(before), chosenDues(before), []string{"state", "next", "word"})
-	if isEnteredLate {
+	for _, child := range w.show(right).Children {
+		if w.leavesNoTime(before, child.Due) {
+			intended = append(intended, "due request "+child.Name)
+		}
+	}
+	if isEnteredLate { // nobody's time in a step begins before the case was entered
 		intended = append(intended, "due step")
 	}
-	for name := range maps.Keys(requestNames(before, w.show(right))) {
+	for name := range requestNames(before, w.show(right)) {
 		intended = append(intended, "request "+name, "due request "+name, "due step")
 	}
 	return differences(want, got, intended...)

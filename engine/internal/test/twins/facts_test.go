@@ -136,3 +136,8 @@ func chosenDues(c *view.CaseDetail) []string {
 	}
 	return nil
 }
+
+// leavesNoTime reports whether the office of c has no working time from now until due.
+func (w *world) leavesNoTime(c *view.CaseDetail, due *time.Time) bool {
+	return due != nil && !c.Calendar.NextOpen(w.now).Before(*due)
+}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/internal/test/generate"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // The same words give the same due date in a timer, a state and an opinion, also after waits, suspensions, days off and
@@ -36,7 +35,7 @@ func limitLaw(r *rapid.T, isPlanted bool) string {
 		c := w.show(number)
 		request := openRequests(c)["police"]
 		isAskedAgain := c.Children[len(c.Children)-1].Number != last && !isPlanted
-		if c.State != "consult" || request == "" || isAskedAgain || w.leavesNoTime(c) {
+		if c.State != "consult" || request == "" || isAskedAgain || w.leavesNoTime(c, c.Step.Due) {
 			return ""
 		}
 
@@ -58,9 +57,4 @@ func limitLaw(r *rapid.T, isPlanted bool) string {
 		}
 	}
 	return ""
-}
-
-// leavesNoTime reports whether the step of c has no working time left.
-func (w *world) leavesNoTime(c *view.CaseDetail) bool {
-	return c.Step.Due != nil && !c.Calendar.NextOpen(w.now).Before(*c.Step.Due)
 }

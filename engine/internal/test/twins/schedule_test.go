@@ -24,7 +24,7 @@ import (
 //   - The head of a unit that a standard dissolves takes over its successor if that has no head then (same place).
 //   - A former head without a role keeps list_reader (same place).
 //   - A scheduled file is discarded if its author loses the right to load it (admin.LoadOptions.On).
-func TestScheduleLaw(t *testing.T) {
+func TestSchedule(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		if err := scheduleLaw(t, staffStories.Draw(rt, "story"), scheduleAhead); err != nil {
 			rt.Fatal(err)

@@ -1,6 +1,7 @@
 package twins
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -37,12 +38,21 @@ func transferLaw(r *rapid.T, isPlanted bool) string {
 	want := w.factsOf(stayer).only("value", "word")
 	found := differences(want, w.factsOf(arrived).only("value", "word"))
 
+	for _, e := range w.show(stayer).History {
+		if e.ReasonText != "" && !slices.Contains(earlierReasons(w.show(arrived)), e.ReasonText) {
+			found += fmt.Sprintf("the reason %q cannot be read after the transfer\n", e.ReasonText)
+		}
+	}
+
 	// The offices that have spoken say no more, and the others agree. That changes no office's word.
 	for range 6 {
 		c := w.show(arrived)
-		for name, id := range openRequests(c) {
-			if want["word "+name] == "" {
-				w.do(&w.show(id).Case, "agree", nil)
+		if len(want.only("word")) == 0 || c.Decided != nil {
+			break
+		}
+		for _, child := range c.Children {
+			if child.State == nil && want["word "+child.Name] == "" {
+				w.do(&w.show(child.ID).Case, "agree", nil)
 			}
 		}
 		if len(openRequests(c)) > 0 {
@@ -56,6 +66,15 @@ func transferLaw(r *rapid.T, isPlanted bool) string {
 		}
 	}
 	return found + differences(want.only("word"), w.factsOf(arrived).only("word"))
+}
+
+func earlierReasons(c *view.CaseDetail) (texts []string) {
+	for _, earlier := range c.EarlierCases {
+		for _, e := range earlier.History {
+			texts = append(texts, e.ReasonText)
+		}
+	}
+	return texts
 }
 
 // An application that is filed again has the values of one that is filed for the first time on that day. The replacement

@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/test/generate"
 	"github.com/motcua/motcua/engine/internal/test/testcity"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -136,6 +137,7 @@ func (w *world) newEngine() *engine.Engine {
 	e, err := engine.Open(w.r.Context(), engine.Config{
 		Store: w.store, Procedures: w.procedure.File, Calendars: procedures.Calendar,
 		Builtins: engine.AllBuiltins(), Language: i18n.EN, DiscardUploads: true,
+		Plugins: []engine.Plugin{notification.New(notification.Config{})},
 	})
 	w.must(err)
 	return e
