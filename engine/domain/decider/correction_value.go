@@ -312,7 +312,7 @@ func (d *decider) chooseLimitAgain(entry *journal.Entry, name string) error {
 	timer.Limit = d.withStartDate(timer.Limit)
 	if choosesOtherLimit {
 		if !timer.Balance.IsZero() {
-			limit = d.counter().LeftOf(limit, timer.Balance)
+			limit = d.leftOf(limit, timer.Balance)
 			base = limit
 		}
 		timer.Limit, err = d.withExtensions(limit, timer)
@@ -369,7 +369,7 @@ func (d *decider) chooseShareAgain(entry *journal.Entry) error {
 	if keepsShare {
 		base = d.shareOfNewTotal(share, d.baseLimit(&d.c.StepTimer), d.c.DeclaredTimer(total), newTotal)
 	} else {
-		base = d.counter().LeftOf(d.limitOfShare(share, newTotal, d.c.StepTimer.Started), d.c.StepTimer.Balance)
+		base = d.leftOf(d.limitOfShare(share, newTotal, d.c.StepTimer.Started), d.c.StepTimer.Balance)
 	}
 
 	step := d.draftTimer(entry, sla.StepTimer)

@@ -330,7 +330,7 @@ func (d *decider) migratedBaseLimit(t *sla.Timer, old *env) (int, sla.Limit, err
 		}
 		limit = d.limitOfShare(limit, &total, t.Started)
 	}
-	return index, d.counter().LeftOf(limit, t.Balance), nil
+	return index, d.leftOf(limit, t.Balance), nil
 }
 
 // refitShare returns the current step's time limit, without extensions, after a migration to another procedure version.

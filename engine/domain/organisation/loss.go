@@ -63,6 +63,9 @@ func (f *File) WithoutLosses(before, after *File) *File {
 		if unit.isLost(Post{Officer: unit.Head}, had, has) {
 			unit.Head = ""
 		}
+		if len(unit.Officers) == 0 { // see deleteAll
+			unit.Officers = nil
+		}
 		for j := range unit.Officers {
 			officer := &unit.Officers[j]
 			officer.Roles = deleteAll(officer.Roles, func(role string) bool {

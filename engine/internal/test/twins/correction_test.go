@@ -22,6 +22,7 @@ import (
 //   - The due dates in [world.settledDues] stay.
 //   - A route that was taken is not chosen again. If the mistake has changed the route, only the values are compared.
 //   - A correction asks for an opinion that has become necessary, so that request is due later. It recalls none.
+//   - An office that does a step keeps the share of the total time with which it was asked.
 //   - An office gets one working day if the right date of its opinion leaves it no time (LANGUAGE.md).
 func TestCorrection(t *testing.T) { law(correctionLaw).check(t) }
 
@@ -60,7 +61,7 @@ func correctionLaw(r *rapid.T, isPlanted bool) string {
 	if !isOnSameRoute {
 		return differences(want.only("value is_", "value size"), got.only("value is_", "value size"))
 	}
-	intended := slices.Concat(w.settledDues(before), chosenDues(before), []string{"state", "next", "word"})
+	intended := slices.Concat(w.settledDues(before), chosenDues(before), []string{"state", "next", "word", "due request find"})
 	for _, child := range w.show(right).Children {
 		if w.leavesNoTime(before, child.Due) {
 			intended = append(intended, "due request "+child.Name)

@@ -139,5 +139,5 @@ func chosenDues(c *view.CaseDetail) []string {
 
 // leavesNoTime reports whether the office of c has no working time from now until due.
 func (w *world) leavesNoTime(c *view.CaseDetail, due *time.Time) bool {
-	return due != nil && !c.Calendar.NextOpen(w.now).Before(*due)
+	return due != nil && (due.Before(w.now) || c.Calendar.Between(w.now, *due) < time.Minute)
 }

@@ -82,3 +82,11 @@ func TestScheduleLawCatchesFileThatIsLoadedAsWrittenOnItsDay(t *testing.T) {
 		t.Errorf("the law fails, although nothing happens before the merger: %v", err)
 	}
 }
+
+func TestLastOfficerOfAUnitCanLeaveAfterItsScheduledEnd(t *testing.T) {
+	departure := staffEvent{Kind: staffLeaves, Officer: "a4", On: staffChangeDay + 1}
+	story := staffStory{Change: staffReorganisation, Dissolved: "archive", Events: []staffEvent{departure}}
+	if err := scheduleLaw(t, story, scheduleAhead); err != nil {
+		t.Error(err)
+	}
+}

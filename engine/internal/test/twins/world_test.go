@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -78,8 +79,8 @@ roles: {officer: registry}
 
 // actors lists who may try a command in each district. The first who is not refused sends it.
 var actors = map[string][]string{
-	east: {"binh", "an", "chi", "em", "dao", engine.ActorProgram},
-	west: {"binh", "an", "chi", "em", "dao", engine.ActorProgram},
+	east: {"binh", "an", "chi", "em", "dao"},
+	west: {"binh", "an", "chi", "em", "dao"},
 	city: {"giang", "hoa"},
 }
 
@@ -190,7 +191,11 @@ func (w *world) open(ward string, opening engine.Opening) string {
 // do sends a command as the first actor who may. It reports whether anybody could.
 func (w *world) do(c *view.Case, event string, given input) bool {
 	var refusals []error
-	for _, actor := range actors[c.District] {
+	candidates := actors[c.District]
+	if c.Task != "" {
+		candidates = append(slices.Clone(candidates), engine.ActorProgram)
+	}
+	for _, actor := range candidates {
 		command := engine.Command{Event: event, Actor: actor, Input: given}
 		if actor == engine.ActorProgram {
 			command.IfMatch = c.ETag
