@@ -150,6 +150,7 @@ func isDeclared(machine *procedure.Machine, name string) bool {
 var builtInKeys = []string{
 	engine.KeyReason, engine.KeyLacks, engine.KeyItems, engine.KeyUnit, engine.KeyOfficer, engine.KeyAnswer,
 	engine.KeyField, engine.KeyStated, engine.KeyDuplicateOf, engine.KeyNotPaid,
+	engine.KeyAmount, engine.KeyReference, engine.KeyPayment, engine.KeyPaidThen,
 }
 
 // safePlace makes the location of an error, such as "query.limit", safe to include in a response. It cuts the location

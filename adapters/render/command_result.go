@@ -22,6 +22,9 @@ func commandResultText(answer view.CommandResult, lang i18n.Lang) string {
 	}
 
 	p.Line("%s: %s %s, %s %d", status, p.Tr("case"), answer.Number, p.Tr("entry"), answer.Entry.Seq)
+	if answer.Entry.Amount != 0 { // show the amount, so that a mistyped one is noticed at once
+		p.Line("%s", answer.Entry.Message)
+	}
 	p.Table("", 2, p.summaryRows(&answer.Case)...)
 	p.writeEffects(answer.Effects)
 	p.writeCaveat("", answer.Caveat)

@@ -98,9 +98,9 @@ func TestApplicantIsNotAskedToCollectDeliveredResult(t *testing.T) {
 	}
 }
 
-func TestNotificationAndCaseHeadlineAskApplicantToPayWhenFeeIsCharged(t *testing.T) {
+func TestDemandForFeeGivesItsAmountAndIsSentAgainWhenThatChanges(t *testing.T) {
 	withFee := strings.NewReplacer(
-		"  size: {", "  fee_due: {type: money, title: Phí | Fee}\n  size: {",
+		"  size: {", "  fee_due: {type: money, title: Phí | Fee}\n  fee_paid: {type: money, title: Paid}\n  size: {",
 		"      pass: {", "      charge: {title: Tính phí | Charge, needs: [fee_due], issues: notice, to: pay}\n      pass: {",
 		"\nstates:\n", `
 states:
@@ -123,6 +123,12 @@ states:
 	if !strings.Contains(sent.Subject, "cần nộp phí") || !strings.Contains(headline, "pay the fee") {
 		t.Errorf("the headline is %q, and the notification %+v", headline, sent)
 	}
+	wantWords(t, sent, "Số tiền phải nộp là 20.000 đồng")
+
+	part := engine.Command{Event: engine.Pay, Actor: "an", Input: map[string]any{engine.KeyAmount: 5000}}
+	Must(t, ErrOf(c.Do(t.Context(), id, part)))
+	wantWords(t, c.expect(time.Hour, "applicant:supplement")[0], "Số tiền phải nộp là 15.000 đồng")
+	c.expect(time.Hour, "")
 }
 
 func TestNotificationAsksApplicantToRespondWhenCaseWaitsForTheirAnswerToNotice(t *testing.T) {

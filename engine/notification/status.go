@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
@@ -36,6 +37,9 @@ type status struct {
 	// Nudge is the sequence number of the latest warning or notice in the current wait for the applicant, or 0. Like Seq,
 	// it may refer to the journal of Part. Earlier ones are not recorded, so an outage leaves one message to send.
 	Nudge int64 `json:",omitempty"`
+	// Fee changes whenever an entry changes the amount that a demand for a fee asks for. It is "" for any other status,
+	// and in the records of releases whose demands gave no amount.
+	Fee string `json:",omitempty"`
 }
 
 // These are the values of status.Ending for a voided and for a transferred case. The parentheses ensure that they
@@ -75,6 +79,10 @@ func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 	}
 
 	supplement := status{Topic: view.TopicSupplement, Seq: request, Due: waiting.File.StepTimer.Due}
+	if fee, _ := waiting.FeeToPay(); fee != nil { // not the amount as of now, or a growing fee would be sent every day
+		due := waiting.File.Value(procedure.FeeDue).Int
+		supplement.Fee = strconv.FormatInt(due-waiting.File.TotalPaid(), 10)
+	}
 	if waiting != d {
 		supplement.Part = waiting.File.ID
 	}
@@ -88,8 +96,8 @@ func (s status) isInProgress() bool { return s.Topic == view.TopicStatus && s.En
 // follows reports whether s, the current status of a case, contains no news for the applicant. notified is the status
 // that the applicant was last told.
 //
-// Examples of news are a new request for documents, a decision, a new due date and the end of the case. It is not news
-// that the case ended because the applicant collected the result.
+// Examples of news are a new request for documents, a decision, a new due date, a new amount to pay and the end of the
+// case. It is not news that the case ended because the applicant collected the result.
 func (s status) follows(notified status, d *presenter.Case, progress *presenter.Progress) bool {
 	hasNoNewDate := s.Due.Equal(notified.Due) || s.Due.IsZero()
 	if s.isInProgress() && notified.isInProgress() { // a new date is news only if the applicant can rely on it
@@ -99,7 +107,8 @@ func (s status) follows(notified status, d *presenter.Case, progress *presenter.
 	isCollected := notified.Ending == "" && s.isCollected(d)
 	isSameEntry := s.Seq == notified.Seq && s.Part == notified.Part
 	hasNoNewEnding := s.Ending == notified.Ending || isCollected
-	return s.Topic == notified.Topic && isSameEntry && hasNoNewEnding && hasNoNewDate && !s.nudges(notified)
+	hasNoNewFee := s.Fee == notified.Fee || notified.Fee == ""
+	return s.Topic == notified.Topic && isSameEntry && hasNoNewEnding && hasNoNewDate && hasNoNewFee && !s.nudges(notified)
 }
 
 // nudges reports whether s has a warning or a notice that the status notified lacked.

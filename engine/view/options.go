@@ -127,8 +127,11 @@ type Options struct {
 	//
 	// DueTitle names ResultDue if it is not the date of the result; see [Slip.DueTitle].
 	DueTitle string `json:"-"`
-	// FeeDue is what [FormField.FeeDue] would be once the case is opened. It is "" for an existing case.
+	// FeeDue is the computed fee that the case would owe once it is opened, in decimal digits. It is "" for an existing
+	// case, and if nothing is known to be owed.
 	FeeDue string `json:"-"`
+	// TakesPayment reports whether the caller may take a payment once the case is opened. It is false for an existing case.
+	TakesPayment bool `json:"-"`
 	// IsEnded reports whether the case has ended, so that only built-in commands such as corrections and explanations
 	// are still possible.
 	IsEnded bool `json:"-"`

@@ -34,11 +34,12 @@ type LastTransition struct {
 // recordLastTransition updates c.Fold.LastTransition for entry e. If e can later be undone, by taking back a transition
 // or by reopening the case, it saves a snapshot of c. Call it before e is applied.
 //
-// It does nothing if e only records the passing of time, as a warning or an expiry does, so the previous transition can
-// still be undone. It also does nothing once the case has ended, so the snapshot for reopening the case is kept.
+// It does nothing if e only records the passing of time, as a warning or an expiry does, or if it only concerns money,
+// so the previous transition can still be undone. It also does nothing once the case has ended, so the snapshot for
+// reopening the case is kept.
 func (c *Case) recordLastTransition(e *journal.Entry) {
 	isPassingOfTime := e.Kind == journal.Warned || e.Kind == journal.Expired || e.Kind == journal.Flagged
-	if isPassingOfTime || e.IsTimedReminder() || c.Ended() {
+	if isPassingOfTime || e.IsTimedReminder() || e.ConcernsMoney() || c.Ended() {
 		return
 	}
 	if last := &c.Fold.LastTransition; last.IsRequest && keepsRequestRevocable(e) {
@@ -135,6 +136,10 @@ func (c *Case) takeBack(e *journal.Entry) {
 
 	if e.RevokesRequest() {
 		c.carryOverRequest(before)
+	}
+
+	if e.Rules.KeepsCashBook() { // a refund may have been requested or decided since
+		before.Pending = c.Pending
 	}
 
 	c.CopyFrom(before)

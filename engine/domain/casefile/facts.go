@@ -26,6 +26,8 @@ type Facts struct {
 	// It is set for transitions that fire as soon as any office answers. They must not act on an objection that is
 	// being reconsidered.
 	ReadsOnlyCurrent bool
+
+	isPast bool // Instant is before the case's last entry, so a timer may have stopped or run out since
 }
 
 // DistrictCalendar returns f.Calendar.
@@ -97,7 +99,7 @@ func (f *Facts) Count(event string) int64 { return CountOf(f.Case.EventCounts, e
 // run has missed its limit if it expired by f.Instant, or stopped after its due date. An expiry that was later
 // retracted, as after a calendar correction, does not count.
 func (f *Facts) Overdue(timer string) bool {
-	if t := f.Case.DeclaredTimer(timer); t != nil && t.WasLate() {
+	if t := f.Case.DeclaredTimer(timer); t != nil && t.WasLate() && (!f.isPast || t.Due.Before(f.Instant)) {
 		return true
 	}
 
@@ -116,7 +118,7 @@ func (f *Facts) Overdue(timer string) bool {
 // With [journal.Edition.PostponesExpiry], it also returns false if f.Draft has moved the timer's date ahead.
 func (f *Facts) Expired(declared string) bool {
 	timer := f.Case.DeclaredTimer(declared)
-	if timer == nil {
+	if timer == nil || (f.isPast && !timer.Due.Before(f.Instant)) {
 		return false
 	}
 	isPostponed := func(c sla.Change) bool { return c.Timer == declared && c.Kind == sla.Move && c.DueAhead }

@@ -17,13 +17,59 @@ func (c *Case) IsComputed(field string) bool {
 	return value != nil && value.IsComputed()
 }
 
-// HasFixedFee reports whether [procedure.FeeDue] no longer follows its formula, because something was paid, an officer
-// replaced the amount, or a migration kept it.
-func (c *Case) HasFixedFee() bool {
+// HasFixedFee reports whether [procedure.FeeDue] no longer follows its formula under rules, because an officer replaced
+// the amount or a migration kept it. Before edition 12, any payment fixed it too.
+func (c *Case) HasFixedFee(rules journal.Edition) bool {
 	fee := journal.FindFieldValue(c.Data, procedure.FeeDue)
-	inCents := c.Value(procedure.FeePaid) // TotalPaid knows only whole amounts
-	isPaid := c.TotalPaid() > 0 || (inCents.Type == procedure.Decimal && inCents.Text != "0")
-	return fee != nil && (fee.Source == journal.Replaced || fee.Source == journal.Kept || isPaid)
+	if fee == nil {
+		return false
+	}
+	return fee.Source == journal.Replaced || fee.Source == journal.Kept || (c.HasPaid() && !rules.FollowsWhatIsOwed())
+}
+
+// HasCoveredFee reports whether a payment has covered the fee, so that only a changed input can change it.
+func (c *Case) HasCoveredFee() bool { return c.Fold.coveredBy > 0 }
+
+// ForFee returns the facts from which to compute the fee. Once a payment covers the fee, they are those of the time of
+// that payment, with the values of f. Otherwise the result is f.
+//
+// For example, a fine of 1,000 grows by 10 a day from 12 March. If 1,030 is paid on 15 March, it stays 1,030. If only
+// 1,000 is paid then, it goes on growing, unless a correction shows that the payment was made by 12 March.
+func (f *Facts) ForFee(m *procedure.Machine) *Facts {
+	c := f.Case
+	payment := cmp.Or(c.Fold.coveredBy, c.LatestPayment().Of)
+	if payment == 0 {
+		return f
+	}
+
+	then := *f
+	then.Draft = new(*f.Draft)
+	then.Draft.Data = slices.Clone(f.Draft.Data)
+	then.Instant, then.isPast = cmp.Or(c.Payment(payment).at, c.Opened), true
+	for _, dated := range cmp.Or(f.Draft.Correction, &journal.Correction{}).Dated {
+		if dated.Payment == payment {
+			then.Instant = dated.At
+		}
+	}
+	for _, formula := range m.Formulas {
+		if formula.Field.Name != procedure.FeeDue {
+			then.recompute(formula, &then, journal.RulesEdition)
+		}
+	}
+	if c.HasCoveredFee() {
+		return &then
+	}
+
+	// The latest payment fell short, but the draft may correct the mistake that made it seem so.
+	paid := c.amountPaid()
+	if corrected := journal.FindFieldValue(f.Draft.Data, procedure.FeePaid); corrected != nil && f.Draft.Correction != nil {
+		paid = corrected.Value
+	}
+	formula := m.Formula(procedure.FeeDue)
+	if fee, err := formula.Eval(&then); err == nil && !paid.IsLess(formula.Field.Capped(fee)) {
+		return &then
+	}
+	return f
 }
 
 // keepFee fixes the fee that the case has now; see [journal.Migration.KeepsFee].
@@ -40,7 +86,7 @@ func (c *Case) WithCurrentValues(m *procedure.Machine, cal *calendar.Calendar, n
 		return c
 	}
 	facts := Facts{Case: c, Draft: &journal.Entry{}, Instant: calendar.Later(now, c.At), Calendar: cal}
-	facts.Recompute(m)
+	facts.Recompute(m, journal.RulesEdition)
 
 	current := *c
 	current.Data = slices.Clone(c.Data)
@@ -51,19 +97,39 @@ func (c *Case) WithCurrentValues(m *procedure.Machine, cal *calendar.Calendar, n
 }
 
 // Recompute evaluates the formulas of the values that are computed already, and puts those that change into f.Draft.
-// It leaves alone a value whose formula fails or reads personal data, and a fee that is fixed or is being paid.
-func (f *Facts) Recompute(m *procedure.Machine) {
-	keepsFee := f.Case.HasFixedFee() || (f.Case.Started() && f.Draft.RecordsFee())
+// It leaves alone a value whose formula fails or reads personal data, and a fee that is fixed or is being paid. A fee
+// that is covered changes only if f.Draft is a correction.
+func (f *Facts) Recompute(m *procedure.Machine, rules journal.Edition) {
+	staysCovered := rules.FollowsWhatIsOwed() && f.Case.HasCoveredFee() && f.Draft.Correction == nil
+	isBeingPaid := f.Case.Started() && f.Draft.RecordsFee()
+	keepsFee := f.Case.HasFixedFee(rules) || isBeingPaid || staysCovered
 	for _, formula := range m.Formulas {
-		name := formula.Field.Name
-		old := f.FieldValue(name)
-		if old == nil || !old.IsComputed() || formula.IsPersonal() || (name == procedure.FeeDue && keepsFee) {
-			continue
+		switch {
+		case formula.Field.Name != procedure.FeeDue:
+			f.recompute(formula, f, rules)
+		case !keepsFee && rules.FollowsWhatIsOwed():
+			f.recompute(formula, f.ForFee(m), rules)
+		case !keepsFee:
+			f.recompute(formula, f, rules)
 		}
-		if value, err := formula.Eval(f); err == nil && value != old.Value {
-			result := journal.FieldValue{Name: name, Value: value, Source: journal.Computed}
-			f.Draft.Data = Upsert(f.Draft.Data, name, result, NameOfFieldValue)
-		}
+	}
+}
+
+// recompute is [Facts.Recompute] for one formula, which reads inputs.
+func (f *Facts) recompute(formula *procedure.Formula, inputs *Facts, rules journal.Edition) {
+	name := formula.Field.Name
+	old := f.FieldValue(name)
+	if old == nil || !old.IsComputed() || formula.IsPersonal() {
+		return
+	}
+
+	value, err := formula.Eval(inputs)
+	if rules.FollowsWhatIsOwed() {
+		value = formula.Field.Capped(value)
+	}
+	if err == nil && value != old.Value {
+		result := journal.FieldValue{Name: name, Value: value, Source: journal.Computed}
+		f.Draft.Data = Upsert(f.Draft.Data, name, result, NameOfFieldValue)
 	}
 }
 
@@ -136,7 +202,7 @@ func (f *Facts) DaysOver(declared string) int64 {
 	}
 
 	end := f.Instant
-	if !timer.Active {
+	if !timer.Active && (!f.isPast || timer.Stopped.Before(end)) {
 		end = timer.Stopped
 	}
 	lastDay := f.zone().DateOf(timer.Due.Add(-calendar.Tick)) // a limit that ends at 24:00 is due on the day before

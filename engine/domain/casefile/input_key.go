@@ -30,6 +30,15 @@ const (
 // NotPaidName is the field name of [journal.Correction.NotPaid]. Its hyphen keeps it apart from a procedure's own names.
 const NotPaidName = "not-paid"
 
+// Field names for the commands that record or correct money. AmountName and ReferenceName take precedence over a
+// procedure's own fields, but only in a payment or a refund.
+const (
+	AmountName    = "amount"
+	ReferenceName = "reference"
+	PaymentName   = "payment-entry" // see [journal.Correction.Payment]
+	PaidThenName  = "paid-then"     // see [journal.Correction.PaidAtStated]
+)
+
 // Field names for command inputs that the engine defines itself, and that no procedure declares.
 const (
 	ItemsName   = procedure.ItemsKey   // free-text descriptions of documents to request

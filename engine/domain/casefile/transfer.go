@@ -90,9 +90,9 @@ func (c *Case) brokeOriginalDueByTransfer() bool {
 	return c.IsTransferred() && (c.Fold.endingBreaksOriginalDue || c.wasTransferredLate())
 }
 
-// trackFee sets c.Fold.HasLaterFee if entry e charges a fee or records a payment after the opening. Such a case must
-// not be transferred to another district, because the new case there would start at the first step and ask for the fee
-// again.
+// trackFee sets c.Fold.HasLaterFee if entry e charges a fee or records a payment after the opening. Without
+// [journal.Edition.KeepsCashBook], such a case must not be transferred to another district, because the new case there
+// would start at the first step and ask for the fee again.
 //
 // A fee that was recorded at the opening does not count, because a transfer copies it like any other value. Nor does a
 // correction of its amount, or a computed fee. Call trackFee before e's values are applied.

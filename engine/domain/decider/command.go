@@ -111,6 +111,15 @@ type Command struct {
 	DuplicateOf string
 	// NotPaid says, in a request to reopen or void the case, that its fee was recorded by mistake.
 	NotPaid bool
+	// Sum is the amount of a payment or a refund, or 0 if none was given.
+	Sum int64
+	// Payment is the entry of the payment whose amount or time is corrected. Zero means the latest payment.
+	Payment int64
+	// PaidThen says, with a corrected time of receipt or of the result, whether the fee was paid at that time too.
+	PaidThen journal.Reply
+	// HasPassedOnFee means that the case was voided, and that a replacement counts its fee as paid. Only the replacement
+	// can then refund it. A replay does not repeat that check.
+	HasPassedOnFee bool
 	// NumberTakenBy is set if the command numbers a result document, such as a permit, and another case already uses
 	// that document number. It holds the other case's number. The journal does not record it, so a replay does not
 	// repeat that check.

@@ -208,7 +208,7 @@ func (d *decider) recomputeDates(e *journal.Entry) error {
 		return nil
 	}
 	d.setFacts(e, "", e.At)
-	d.facts.Recompute(d.m)
+	d.facts.Recompute(d.m, d.rules())
 	if err := d.moveUntilDates(e); err != nil {
 		return err
 	}

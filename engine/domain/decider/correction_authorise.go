@@ -25,7 +25,8 @@ func (d *env) authoriseCorrection(now time.Time) (string, error) {
 	}
 	mayAsk := func(person string) bool {
 		isMaker := slices.Contains(by, journal.ByMaker) && person == d.c.Fold.Ending.Actor && d.view.IsServing(person)
-		return journal.IsOfficer(person) && (isMaker || isNear(person))
+		isTaker := slices.Contains(by, journal.ByTaker) && d.mayTakePayment(person)
+		return journal.IsOfficer(person) && (isMaker || isTaker || isNear(person))
 	}
 	if d.cmd.Event == journal.EventVoid && d.isAssignersTask() {
 		mayAsk, why = d.received, textAssignerVoids
@@ -54,6 +55,9 @@ func (d *env) authoriseConfirmer(now time.Time) (string, error) {
 		return isExpired && declines && journal.IsOfficer(person) && d.receivedOrHolds(person)
 	}
 
+	// Nor may whoever took the money approve its refund as a head's substitute.
+	isOwnTaking := pending.Event == journal.EventRefund && d.c.IsTaker(d.cmd.Actor) && !slices.Contains(heads, d.cmd.Actor)
+
 	if pending.IsBy(d.cmd.Actor) {
 		// The requester may not decide as a head's substitute, because then no second person would see the correction.
 		// Skip checkNotAsker, which already ran when the correction was requested.
@@ -61,7 +65,7 @@ func (d *env) authoriseConfirmer(now time.Time) (string, error) {
 		if actsInOwnRight && (isTop || declines) {
 			return "", nil
 		}
-	} else if onBehalfOf, ok := d.findPrincipal(now, mayAnswer); ok {
+	} else if onBehalfOf, ok := d.findPrincipal(now, mayAnswer); ok && !isOwnTaking {
 		return onBehalfOf, d.checkNotAsker(onBehalfOf)
 	}
 
@@ -125,10 +129,40 @@ func (d *env) receivedOrHolds(officer string) bool {
 //   - A head's own correction goes to the heads above. If there are none, isTop is true.
 //   - In a confidential case, the other officers with access confirm instead.
 //   - If the case is a request for an opinion, the officers who asked for it are left out.
+//   - A refund goes to a head who has neither asked for it nor taken the money, if the district has one.
 func (d *env) confirmers(asked *journal.Correction, now time.Time) (heads []string, isTop bool) {
+	if asked.Event == journal.EventRefund {
+		if heads := d.approversOfRefund(asked, now); len(heads) > 0 {
+			return heads, false
+		}
+	}
+	return d.headsAbove(asked, now, d.c.IsAsker)
+}
+
+// approversOfRefund returns the nearest heads who have had no hand in the money, or else those of the district's other
+// units. The result is empty if there is no such head.
+func (d *env) approversOfRefund(asked *journal.Correction, now time.Time) []string {
+	isInvolved := func(head string) bool { return d.c.IsAsker(head) || d.c.IsTaker(head) }
+	heads, _ := d.headsAbove(asked, now, isInvolved)
+	if len(heads) > 0 || d.m.Confidential {
+		return heads
+	}
+
+	for _, unit := range d.view.Units() {
+		if head := unit.Head; head != "" && !asked.IsBy(head) && !isInvolved(head) && !slices.Contains(heads, head) {
+			heads = append(heads, head)
+		}
+	}
+	return heads
+}
+
+// headsAbove is confirmers for any correction. It leaves out the officers for whom isBarred is true.
+func (d *env) headsAbove(
+	asked *journal.Correction, now time.Time, isBarred func(officer string) bool,
+) (heads []string, isTop bool) {
 	// A head may have no access to a confidential case, so any other officer with access confirms.
 	if d.m.Confidential {
-		return slices.DeleteFunc(d.secondReaders(asked), d.c.IsAsker), false
+		return slices.DeleteFunc(d.secondReaders(asked), isBarred), false
 	}
 
 	start := cmp.Or(d.c.Assignee.Unit, d.c.Fold.FinalUnit)
@@ -144,7 +178,7 @@ func (d *env) confirmers(asked *journal.Correction, now time.Time) (heads []stri
 		case asked.IsBy(unit.Head): // the heads found so far are the requester's subordinates
 			heads = nil
 			isTop = true
-		case unit.Head != "" && !d.c.IsAsker(unit.Head) && !slices.Contains(heads, unit.Head):
+		case unit.Head != "" && !isBarred(unit.Head) && !slices.Contains(heads, unit.Head):
 			heads = append(heads, unit.Head)
 			isTop = false
 		}

@@ -77,7 +77,7 @@ func (d *env) hasPendingWrongTurn() bool {
 	}
 
 	confirmed := d.fork()
-	correction := &journal.Entry{Data: d.c.Pending.Data}
+	correction := &journal.Entry{Data: d.c.Pending.Data, Rules: d.rules()}
 	confirmed.c.CorrectTransitions(&confirmed.c.Fold.Transitions, correction)
 	confirmed.c.ApplyData(correction)
 	return len(confirmed.wrongTurns()) > 0

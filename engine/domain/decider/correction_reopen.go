@@ -85,7 +85,7 @@ func reopenNeeds(m *procedure.Machine, c *casefile.Case) []procedure.Need {
 
 // reopenFields returns the extra form fields of a request to reopen the case.
 func (d *env) reopenFields(now time.Time) []Field {
-	return append(d.cameAtFields(now), d.notPaidFields(d.c.HasPaymentInEnding())...)
+	return append(d.cameAtFields(now), d.notPaidFields(d.c.HasPaymentInEnding(d.rules()))...)
 }
 
 // cameAtFields returns the extra form field for reopening a case that ended while waiting for the applicant. In that
@@ -148,6 +148,9 @@ func (d *decider) reopen(e *journal.Entry) error {
 
 	if err := d.checkStillReopenable(now); err != nil {
 		return err
+	}
+	if e.Correction.NotPaid && d.c.PaidInTransitionsSince(before.Seq+1) > d.c.Refundable() && d.c.Refunded() > 0 {
+		return d.refuse(casefile.CodeFinal, textRefundedPayment) // the refund was paid out after the request
 	}
 	if err := d.checkSupply(e, before); err != nil {
 		return err
@@ -382,7 +385,7 @@ func (d *decider) previewTimeout(preview *Preview) error {
 	}
 
 	var next alarm
-	if err := d.offerTransitionAlarms(&next, d.m.State(d.c.State)); err != nil {
+	if err := d.offerTransitionAlarms(&next, d.m.State(d.c.State), d.isPaidUp()); err != nil {
 		return err
 	}
 	preview.Timeout = next.transition

@@ -1,6 +1,7 @@
 package decider
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -181,7 +182,7 @@ func (d *decider) correct(draft *journal.Entry) error {
 	if len(draft.Data)+len(draft.Documents)+len(draft.Correction.Extensions) == 0 && draft.Correction.Stated.IsZero() {
 		return withProblem(d.refuse(casefile.CodeNeeds, textNameWhat), casefile.Missing)
 	}
-	if err := d.checkPaymentTime(draft); err != nil {
+	if err := cmp.Or(d.checkPaymentTime(draft), d.checkCorrectedAmount(draft)); err != nil {
 		return err
 	}
 	if err := d.checkRemovals(draft.Data...); err != nil { // the case may have come to need a value since the request

@@ -68,7 +68,7 @@ func (d *env) voidFields(time.Time) []Field {
 		Need:   need,
 		Filled: d.cmd.DuplicateOf != "",
 	}
-	return append([]Field{original}, d.notPaidFields(d.c.HasOwnPayment())...)
+	return append([]Field{original}, d.notPaidFields(d.c.HasOwnPayment() && d.c.Refunded() == 0)...)
 }
 
 // void cancels a case that was entered by mistake, for example as a duplicate of another case (the original). It
@@ -81,6 +81,9 @@ func (d *decider) void(e *journal.Entry) error {
 	// A request that was made before the result names no original.
 	if d.c.Fold.HasResult && e.Correction.DuplicateOf == "" {
 		return d.refuse(casefile.CodeFinal, textVoidTooLate)
+	}
+	if e.Correction.NotPaid && d.c.Refunded() > 0 { // the refund was paid out after the request
+		return d.refuse(casefile.CodeFinal, textRefundedPayment)
 	}
 	// If the money was taken once, the original must record it. Otherwise it would be in neither case.
 	if e.Correction.NotPaid && d.cmd.HasPaidMore {

@@ -33,7 +33,8 @@ func (w *editionWalk) drawEvent(f *walkedCase) string {
 		isLater := func(b builtin) bool {
 			return (b.event == journal.EventLift && !w.edition.LiftsExclusions()) ||
 				(b.event == journal.EventReissue && !w.edition.ReissuesAfterHandOver()) ||
-				(b.event == journal.EventRefer && !w.edition.RefersBlockedCases())
+				(b.event == journal.EventRefer && !w.edition.RefersBlockedCases()) ||
+				(strings.HasPrefix(b.event, "fee.") && !w.edition.KeepsCashBook())
 		}
 		return drawOne(w, slices.DeleteFunc(slices.Clone(builtins), isLater)...).event
 	case w.oneIn(40):
@@ -249,6 +250,10 @@ func (w *editionWalk) fillBuiltin(f *walkedCase, cmd *Command) {
 		keys = append(keys, drawOne(w, w.drawCorrected(f)...))
 	case journal.EventReceivedEarlier, journal.EventReadyEarlier:
 		keys = append(keys, casefile.StatedName)
+	case journal.EventPay, journal.EventRefund:
+		cmd.Sum = drawOne[int64](w, 0, 1, 1000, 5000)
+	case journal.EventPayOut:
+		keys = nil
 	case journal.EventVoid:
 		cmd.DuplicateOf = drawOne(w, "", "", "", "original")
 	case journal.EventReopen:

@@ -191,6 +191,7 @@ func (f *formBuilder) options(cmd *Command) []Option {
 		exhaustedOptions(f.m, f.c, cmd.Actor, f.now),
 		supervisionOptions(f.m, f.org, f.c, cmd, f.now),
 		requestOptions(f.m, calendarOf(f.calendars, f.c, f.now), f.org, f.c, cmd, f.now),
+		paymentOptions(f.m, f.c),
 		correctionOptions(f.m, f.c),
 	)
 	options = slices.DeleteFunc(options, cmd.disables)
@@ -688,6 +689,9 @@ func (d *env) describeValue(field *Field, declared *procedure.Field, onlyFuture 
 	}
 	// parseValue refuses a negative fee payment whatever the field declares, so raise the lower bound to 0.
 	if isFeePaid(declared) && (field.Min == "" || strings.HasPrefix(field.Min, "-")) {
+		field.Min = "0"
+	}
+	if d.mayWaive(declared) {
 		field.Min = "0"
 	}
 }

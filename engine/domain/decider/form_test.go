@@ -224,6 +224,14 @@ func fillIn(r *rapid.T, cmd *Command, f *Field, now time.Time) {
 		switch isRequest := journal.ManagesRequest(cmd.Event); {
 		case isRequest && f.Name == casefile.RequestName:
 			cmd.Request.Name = text
+		case f.Name == casefile.AmountName && strings.HasPrefix(cmd.Event, "fee."):
+			cmd.Sum, _ = strconv.ParseInt(text, 10, 64)
+		case f.Name == casefile.ReferenceName && cmd.Event == journal.EventPay:
+			cmd.Inputs = append(cmd.Inputs, journal.Input{Name: procedure.NeedReason, Commitment: committed("x")})
+		case f.Name == casefile.PaymentName:
+			cmd.Payment, _ = strconv.ParseInt(text, 10, 64)
+		case f.Name == casefile.PaidThenName:
+			cmd.PaidThen = map[string]journal.Reply{"true": journal.Yes, "false": journal.No}[text]
 		case isRequest && f.Name == casefile.RequestDue:
 			cmd.Request.Due, _ = calendar.ParseDate(text)
 		default:

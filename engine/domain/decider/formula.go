@@ -3,6 +3,7 @@ package decider
 import (
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
@@ -16,6 +17,9 @@ import (
 // A formula is evaluated at each transition, before the guards, and in any other entry that changes one of its inputs.
 // If the result has changed, it goes into the entry's Data, marked as [journal.Computed]. A replay leaves such values
 // out of the command, and so computes them again.
+//
+// The fee has rules of its own. It is fixed once an officer replaces it. Once a payment covers it, it is evaluated only
+// when an input changes, and as of that payment; see [casefile.Facts.ForFee].
 //
 // A formula that reads personal data is evaluated only when a command changes one of its inputs, with the texts in
 // [Command.Personal]. If a text is missing because it was erased, the field keeps its value. A replay has none of the
@@ -32,7 +36,7 @@ const (
 )
 
 // compute adds to e, the entry being built, the computed values that change as of instant. It returns a refusal if a
-// formula fails, or if e has a typed value for a field whose formula gives one.
+// formula fails on which e depends, or if e has a typed value for a field whose formula gives one.
 func (d *env) compute(e *journal.Entry, on occasion, instant time.Time) (refused error) {
 	if len(d.m.Formulas) == 0 {
 		return nil
@@ -47,9 +51,21 @@ func (d *env) compute(e *journal.Entry, on occasion, instant time.Time) (refused
 	return refused
 }
 
-// computeDelivered is compute for values from a related case. A formula that fails leaves its field as it is, and then
-// refuses the case's next transition.
+// computeDelivered is compute for values from a related case. A formula that fails leaves its field as it is.
 func (d *env) computeDelivered(e *journal.Entry) { _ = d.compute(e, atDelivery, e.At) }
+
+// computeFee adds to e the computed fee as of now, if it has changed. It is for entries that concern money alone, and so
+// leave the case's other values as they are.
+func (d *env) computeFee(e *journal.Entry) {
+	if len(d.m.Formulas) == 0 {
+		return
+	}
+	facts := casefile.Facts{Case: d.c, Draft: &journal.Entry{Correction: e.Correction}, Instant: e.At, Calendar: d.cal}
+	facts.Recompute(d.m, d.rules())
+	if fee := journal.FindFieldValue(facts.Draft.Data, procedure.FeeDue); fee != nil {
+		e.Data = append(e.Data, *fee)
+	}
+}
 
 // followTimers computes the values in e again once its timer changes are known. For example, a period that e starts from
 // a past date may be over already.
@@ -60,7 +76,7 @@ func (d *env) followTimers(e *journal.Entry) {
 		return
 	}
 	facts := casefile.Facts{Case: d.c, Draft: e, Instant: e.EffectiveAt(), Calendar: d.cal}
-	facts.Recompute(d.m)
+	facts.Recompute(d.m, d.rules())
 }
 
 // computeField updates the field of formula in facts.Draft.
@@ -68,8 +84,8 @@ func (d *env) computeField(formula *procedure.Formula, facts *casefile.Facts, on
 	e, name := facts.Draft, formula.Field.Name
 	given := journal.FindFieldValue(e.Data, name)
 	isDue := d.isDue(formula, e, on)
-	if name == procedure.FeeDue && d.c.HasFixedFee() {
-		isDue = given == nil && on == atCorrection && d.paysComputedFee(formula, facts)
+	if name == procedure.FeeDue {
+		facts, isDue = d.followPayments(formula, facts, on, isDue)
 	}
 	if (given == nil && !isDue) || (given != nil && on == atDelivery) {
 		return nil
@@ -91,9 +107,9 @@ func (d *env) computeField(formula *procedure.Formula, facts *casefile.Facts, on
 		}
 	case isTyped && (!isDue || given.Value != result.Value):
 		return d.replaceFee(e, formula.Field, given)
-	case err != nil:
+	case err != nil && d.dependsOn(formula, e, on):
 		return err
-	case result.Name == "": // the field is frozen
+	case err != nil, result.Name == "": // the field keeps its value
 	case !result.IsRemoval():
 		d.putComputed(e, result, isDue)
 	case given == nil && d.c.IsComputed(name) && on != atAutomaticTransition: // there is no value to record
@@ -103,6 +119,75 @@ func (d *env) computeField(formula *procedure.Formula, facts *casefile.Facts, on
 		d.putComputed(e, result, isDue)
 	}
 	return nil
+}
+
+// followPayments adapts the evaluation of the fee's formula to what was paid. It returns the facts from which to compute
+// the fee, and whether to compute it. isDue is that answer for any other formula.
+func (d *env) followPayments(
+	formula *procedure.Formula, facts *casefile.Facts, on occasion, isDue bool,
+) (*casefile.Facts, bool) {
+	e, rules := facts.Draft, d.rules()
+	isTyped := journal.FindFieldValue(e.Data, procedure.FeeDue) != nil
+	switch {
+	case !rules.FollowsWhatIsOwed() && d.c.HasFixedFee(rules):
+		return facts, !isTyped && on == atCorrection && d.paysComputedFee(formula, facts)
+	case !rules.FollowsWhatIsOwed():
+		return facts, isDue
+	case d.c.HasFixedFee(rules):
+		return facts, false
+	}
+
+	correctsPayment := e.Correction != nil && (len(e.Correction.Dated) > 0 || e.Correction.Amount != 0)
+	if d.c.HasCoveredFee() {
+		isDue = givesInput(formula, e) || e.Kind == journal.ReceivedEarlier || (isDue && isTyped)
+	}
+	return facts.ForFee(d.m), isDue || correctsPayment
+}
+
+// givesInput reports whether e gives a value that formula reads, as opposed to time changing such a value.
+func givesInput(formula *procedure.Formula, e *journal.Entry) bool {
+	isInput := func(v journal.FieldValue) bool { return !v.IsComputed() && formula.Reads(v.Name) }
+	return slices.ContainsFunc(e.Data, isInput) || (e.Kind == journal.ReceivedEarlier && formula.ReadsReceipt())
+}
+
+// dependsOn reports whether a failure of formula must refuse e, because e gives one of its inputs or is a transition
+// whose route depends on the result. Any other command goes through, so that no formula can lock a case.
+func (d *env) dependsOn(formula *procedure.Formula, e *journal.Entry, on occasion) bool {
+	if !d.rules().FollowsWhatIsOwed() || !d.c.Started() || givesInput(formula, e) {
+		return true
+	}
+
+	event := e.Event
+	if on == atTransition { // the draft of a form has no event
+		event = d.cmd.Event
+	}
+	trans := d.m.State(d.c.State).Transition(event)
+	return trans != nil && slices.ContainsFunc(d.m.Formulas, func(read *procedure.Formula) bool {
+		return (read == formula || read.Reads(formula.Field.Name)) && guardsRead(trans, read.Field.Name)
+	})
+}
+
+// stopsAtMax reports whether an amount that formula gives above its field's maximum is cut down to it. It is not if
+// facts.Draft takes it there with an input, which is then probably mistyped.
+func (d *env) stopsAtMax(formula *procedure.Formula, facts *casefile.Facts) bool {
+	if !d.rules().FollowsWhatIsOwed() || !d.c.Started() {
+		return false
+	}
+	if !givesInput(formula, facts.Draft) {
+		return true
+	}
+	without := d.c.WithCurrentValues(d.m, facts.Calendar, facts.Instant).Value(formula.Field.Name)
+	most, _ := formula.Field.Parse(formula.Field.Max)
+	return without == most
+}
+
+// mayWaive reports whether field is a fee that the command's actor may lower below its minimum, given a reason.
+func (d *env) mayWaive(field *procedure.Field) bool {
+	if field.Name != procedure.FeeDue || field.Min == "" || strings.HasPrefix(field.Min, "-") {
+		return false
+	}
+	hasFee := d.m.Formula(field.Name) != nil || journal.FindFieldValue(d.c.Data, field.Name) != nil
+	return hasFee && field.Type != procedure.String && journal.IsOfficer(d.cmd.Actor) && d.rules().FollowsWhatIsOwed()
 }
 
 // wouldRevealInput reports whether the correction e must not record the new answer of formula, because the old answer
@@ -124,8 +209,8 @@ func (d *env) isDue(formula *procedure.Formula, e *journal.Entry, on occasion) b
 		slices.ContainsFunc(e.Data, func(v journal.FieldValue) bool { return formula.Reads(v.Name) })
 }
 
-// paysComputedFee reports whether, after the correction facts.Draft, the amount paid is what the fee's formula gives. The
-// fee then follows, unless an officer has replaced it. A mistyped input and its payment can so be corrected in any order.
+// paysComputedFee reports whether, after the correction facts.Draft, the amount paid is what the fee's formula gives.
+// Under edition 11, only that makes a fee follow its formula again once something is paid.
 func (d *env) paysComputedFee(formula *procedure.Formula, facts *casefile.Facts) bool {
 	if !d.c.IsComputed(procedure.FeeDue) {
 		return false
@@ -170,6 +255,9 @@ func (d *env) evaluate(formula *procedure.Formula, facts *casefile.Facts) (journ
 	result.Value = value
 	if facts.Draft.Actor == journal.Parent { // see brokenLimit
 		return result, nil
+	}
+	if capped := field.Capped(value); capped != value && d.stopsAtMax(formula, facts) {
+		result.Value = capped
 	}
 	if broken := d.checkLimits(field, result.Input().Text, facts.Instant); !broken.IsZero() {
 		return result, d.refuseFormula(formula, facts.Draft, i18n.T("its value %s", broken))

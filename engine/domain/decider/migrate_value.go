@@ -31,7 +31,11 @@ func (d *decider) migrateValues(e *journal.Entry, oldVersion *procedure.Machine)
 		if formula.IsPersonal() || (name == procedure.FeeDue && isTyped) {
 			continue
 		}
-		result, err := d.evaluate(formula, facts)
+		inputs := facts
+		if name == procedure.FeeDue { // a new price applies, but time does not raise a fee that was covered
+			inputs = facts.ForFee(d.m)
+		}
+		result, err := d.evaluate(formula, inputs)
 		if err != nil {
 			return d.refuseMigration("formula", i18n.T("under the new version, %s", asRefusal(err).Reason))
 		}

@@ -17,6 +17,7 @@ type rank uint8
 const (
 	rankNone rank = iota
 	rankSupplied
+	rankPaidUp // the transition of a payment step in which nothing is owed
 	rankExpiry
 	rankResume
 	rankTransition
@@ -79,7 +80,12 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 		return d.offerTimerAlarms(&first, t, warnings)
 	}
 
-	if err := offerTimer(&d.c.StepTimer, state.WarnAt); err != nil {
+	stepWarnings := state.WarnAt
+	isPaidUp := d.isPaidUp()
+	if isPaidUp { // they would remind the applicant to pay
+		stepWarnings = nil
+	}
+	if err := offerTimer(&d.c.StepTimer, stepWarnings); err != nil {
 		return alarm{}, err
 	}
 	for timer := range d.c.TimersAndPeriods {
@@ -119,10 +125,12 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 		d.offer(&first, alarm{at: d.c.Fold.NotBefore, rank: rankSupplied})
 	}
 
-	if err := d.offerTransitionAlarms(&first, state); err != nil {
+	if err := d.offerTransitionAlarms(&first, state, isPaidUp); err != nil {
 		return alarm{}, err
 	}
-	if withWarnings {
+	if isPaidUp {
+		d.offerPaymentTransition(&first, state)
+	} else if withWarnings {
 		if err := d.offerReminders(&first, state); err != nil {
 			return alarm{}, err
 		}
@@ -173,7 +181,9 @@ func (d *decider) offerTimerAlarms(first *alarm, t *sla.Timer, warnings []sla.Wa
 // offerTransitionAlarms finds the earliest automatic transition that is pending in the case's current state. It stores
 // an alarm for that transition in *first, unless *first holds an earlier alarm. A transition can be triggered by a
 // timeout, the arrival of documents, the end of child cases or of the parent case, or another office's answer.
-func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) error {
+//
+// If isPaidUp is true, the state's own transitions are left out, because they assume that the applicant has not paid.
+func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State, isPaidUp bool) error {
 	asSoonAsPossible := d.c.Fold.NotBefore
 	// ParentTransition is set if the parent has ended or no longer needs this case, and the state has a transition for
 	// that situation. Entering another state clears it, so the lookup cannot fail.
@@ -185,6 +195,9 @@ func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) er
 	}
 
 	d.offerAnswer(first, state)
+	if isPaidUp {
+		return nil
+	}
 
 	for _, trans := range state.Transitions {
 		if !trans.Automatic() || d.onlyReminds(trans) || trans.IsFailure() {

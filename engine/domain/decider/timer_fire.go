@@ -74,7 +74,7 @@ func (d *decider) fire(a *alarm) error {
 		return d.endWait(d.draftAlarm(a, journal.Supplied))
 	case rankResume:
 		return d.resume(d.draftAlarm(a, journal.Resumed))
-	case rankTransition, rankReminder:
+	case rankPaidUp, rankTransition, rankReminder:
 		return d.takeAutomatic(a)
 	}
 	return d.recordDeadline(a)
@@ -118,6 +118,10 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 	d.setView(calendar.Later(trigger.at, d.c.At)) // the time that draftAlarm gives the entry
 
 	input := cmp.Or(d.inputOf(trigger), &journal.Entry{})
+	input.Event = trigger.transition.Event
+	if trigger.rank == rankPaidUp {
+		input.Data = d.inputOfPaidUp(trigger.transition)
+	}
 	if err := d.compute(input, atAutomaticTransition, trigger.at); err != nil {
 		return d.skipIfRefused(trigger, err)
 	}

@@ -33,12 +33,16 @@ func obstacleToTransfer(m *procedure.Machine, org *organisation.View, c *casefil
 }
 
 // wouldChargeAgain reports whether transferring the case to another district would make the applicant pay twice,
-// because the new case starts again at the first step. That is so if a fee was charged or paid after the opening. A
-// fixed fee may leave no amount in the case's fields, so a visit to a payment state counts too.
+// because the new case starts again at the first step. The new case counts what was paid, so that is so only if the
+// case has passed a payment step without recording an amount. Before edition 12, any fee after the opening counted.
 func (d *env) wouldChargeAgain() bool {
 	wasAskedToPay := slices.ContainsFunc(d.m.States, func(state *procedure.State) bool {
 		return state.IsPayment() && casefile.CountOf(d.c.StateCounts, state.Name) > 0
 	})
+	if d.rules().KeepsCashBook() {
+		hasPassed := wasAskedToPay && !d.m.State(d.c.State).IsPayment()
+		return hasPassed && !d.c.HasPaid() && !d.c.Covers(d.c.Value(procedure.FeeDue))
+	}
 	return d.c.Fold.HasLaterFee || (wasAskedToPay && d.c.Visits > 1)
 }
 
@@ -286,7 +290,7 @@ func (d *decider) undoTransfer(now time.Time) error {
 
 var (
 	labelDistrict   = i18n.T("Receiving district")
-	textFeeCharged  = i18n.T("a case whose fee has been charged or paid cannot be transferred, because the applicant would be charged again; decide it here")
+	textFeeCharged  = i18n.T("the case has passed its payment step, but records no amount, so the applicant would be charged again; record what was paid, or decide the case here")
 	textInTransit   = i18n.T("the case has not reached the receiving district yet; erase its data once it has arrived")
 	textTransferred = i18n.T("the case was transferred; only the district that has it now can correct it or transfer it back")
 )

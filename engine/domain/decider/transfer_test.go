@@ -105,7 +105,7 @@ func TestPassingOnATransferredCaseBeforeItsAcceptanceDoesNotRestartItsTimeLimit(
 	second.due(t, "legal", "2026-03-11 17:00")
 }
 
-func TestCaseCannotBeTransferredAfterADecisionOrALaterFeeOrWhileACorrectionIsPending(t *testing.T) {
+func TestCaseCannotBeTransferredAfterADecisionOrWhileACorrectionIsPending(t *testing.T) {
 	withFee := edited(t, accepted, "data:\n", "data:\n  fee_due: {type: money, title: Fee}\n",
 		`["large?"]`, `["large?", "fee_due?"]`, "Accept,", `Accept, needs: ["fee_due?"],`)
 	for _, tt := range []struct {
@@ -115,9 +115,9 @@ func TestCaseCannotBeTransferredAfterADecisionOrALaterFeeOrWhileACorrectionIsPen
 	}{
 		{"a fee at the opening", []string{"open fee_due=5000", "accept"}, ""},
 		{"a later fee of nothing", []string{"open", "accept fee_due=0"}, ""},
-		{"a later fee", []string{"open", "accept fee_due=5000"}, casefile.CodeFinal},
+		{"a later fee", []string{"open", "accept fee_due=5000"}, ""},
 		{"a corrected fee", []string{"open fee_due=5000", "correction.replace reason=x fee_due=7000"}, ""},
-		{"a fee added afterwards", []string{"open", "correction.replace reason=x fee_due=7000"}, casefile.CodeFinal},
+		{"a fee added afterwards", []string{"open", "correction.replace reason=x fee_due=7000"}, ""},
 		{"a result", []string{"open", "accept", "submit", "sign"}, casefile.CodeFinal},
 		{"a pending correction", []string{"open", "correction.void reason=x"}, casefile.CodePending},
 	} {

@@ -22,9 +22,12 @@ func (h *History) IsTakenUp() bool {
 
 // WaitBegan returns the sequence number of the entry with which the case began to wait for the applicant: the latest
 // request for documents, or else the transition into the current state. The result is 0 if the case is not waiting for
-// the applicant, or if the requested documents have arrived.
+// the applicant, or if the requested documents or the fee have arrived.
 func (h *History) WaitBegan() int64 {
 	if h.Case.Wait != procedure.WaitsForApplicant || h.Case.Supplied {
+		return 0
+	}
+	if h.Machine != nil && h.Case.IsPaidUp(h.Machine, h.Calendar) {
 		return 0
 	}
 	return h.last(func(e *Entry) bool { return e.AsksForDocuments() || e.Kind.ChangesState() }).Seq

@@ -6,32 +6,27 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
-// Payment is money that was taken in a case: one increase of the total in the field fee_paid. For example, a case that
-// records 30 on Monday and 50 on Friday has the payments 30 and 20. An amount that was copied from another case is no
-// payment.
-//
-// A payment is never removed. Whatever changes its amount or its time is listed in Changes.
+// Payment is a row of a case's cash book, together with what has happened to it. A row is never removed. Whatever
+// changes its amount or its time is listed in Changes.
 type Payment struct {
-	// Seq is the sequence number of the entry that recorded the payment, and Entered is the time of that entry.
-	Seq     int64
-	Entered time.Time
-	// At is when the money was taken. It equals Entered, unless somebody other than TakenBy has confirmed another time.
+	casefile.Payment
+	// At is when the money moved. It equals Entered, unless somebody other than TakenBy has confirmed another time.
 	At time.Time
-	// TakenBy is the actor who took the money. If that is a program, Service is its name.
-	TakenBy, Service string
-	// Recorded is the amount as it was entered, and Amount is the part of it that still counts.
-	Recorded, Amount int64
-	// Added is the correction that recorded the payment, or nil if a transition did.
+	// Recorded is the amount as it was entered. Amount is the part of it that still counts.
+	Recorded int64
+	// Added is the correction that added the row, or the approval of a refund. It is nil for any other row.
 	Added *PaymentChange
-	// Changes lists what has happened to the payment since, oldest first.
+	// Changes lists what has happened to the row since, oldest first.
 	Changes []PaymentChange
-
-	transition int64 // the entry whose confirmed time the payment takes
 }
+
+// IsRefund reports whether the row records money that was given back.
+func (p *Payment) IsRefund() bool { return p.Recorded < 0 }
 
 // PaymentChange is a correction or an undo that added a payment, moved it to another time, reduced it, or voided its
 // case.
@@ -60,22 +55,17 @@ func (p *Payment) Times() (times []time.Time) {
 	return append(times, p.At)
 }
 
-// paymentLedger is the state from which a [History] works out the payments, entry by entry.
-type paymentLedger struct {
-	list  []Payment
-	total int64 // the case's TotalPaid after the last entry
-}
+// Payments returns the case's payments and refunds in the order of their entry, including those that no longer count.
+// The caller must not modify them.
+func (h *History) Payments() []Payment { return h.payments }
 
-// Payments returns the case's payments in the order of their entry, including those that no longer count. The caller
-// must not modify them.
-func (h *History) Payments() []Payment { return h.payments.list }
-
-// Paid returns the sum of the case's payments that count, and the time of the latest of them. Both are zero if there
-// is none.
+// Paid returns the sum of the case's rows, and the time of its latest payment that counts. Both are zero if there is
+// no such row.
 func (h *History) Paid() (amount int64, at time.Time) {
-	for i := range h.payments.list {
-		if payment := &h.payments.list[i]; payment.Amount > 0 {
-			amount += payment.Amount
+	for i := range h.payments {
+		payment := &h.payments[i]
+		amount += payment.Amount
+		if payment.Amount > 0 {
 			at = calendar.Later(at, payment.At)
 		}
 	}
@@ -84,8 +74,8 @@ func (h *History) Paid() (amount int64, at time.Time) {
 
 // PaymentsUndoneBy returns the amount that entry seq, such as a void, took out of the case's payments.
 func (h *History) PaymentsUndoneBy(seq int64) (amount int64) {
-	for i := range h.payments.list {
-		for _, change := range h.payments.list[i].Changes {
+	for i := range h.payments {
+		for _, change := range h.payments[i].Changes {
 			if change.Entry.Seq == seq {
 				amount += change.Less
 			}
@@ -94,27 +84,28 @@ func (h *History) PaymentsUndoneBy(seq int64) (amount int64) {
 	return amount
 }
 
-// StatedTime returns the time that payment takes if somebody other than its taker confirms correction, or zero if its
-// time stays. That is the time stated for the latest payment itself, or for the transition that recorded a payment: the
-// opening, a supplement or the result. Nothing is paid before the application is received, so a later receipt moves an
-// earlier payment too.
+// StatedTime returns the time that payment would take if somebody other than its taker confirmed correction now, or
+// zero if its time would stay.
 func (h *History) StatedTime(payment *Payment, correction *journal.Correction) time.Time {
-	var stated time.Time
-	switch {
-	case correction.Event == journal.EventCorrect:
-		if payment.transition == h.payments.latest().transition {
-			stated = correction.Stated
-		}
-	case correction.Event == journal.EventReopen: // it may state when the applicant came, but records no payment
-	case !correction.Ready.IsZero() && payment.transition == h.Case.ResultTransition(h.Machine).Seq:
-		stated = correction.Ready
-	case payment.transition == cmp.Or(correction.Supply, 1), correction.Supply == 0 && payment.At.Before(correction.Stated):
+	return payment.timeAfter(correction, h.Case.PaymentsToDate(h.Machine, h.Calendar.Zone(), correction))
+}
+
+// timeAfter returns the time that p takes by correction, which dates the given payments, or zero if its time stays.
+// Nothing is paid before the application is received, so a later receipt moves an earlier payment in any case.
+func (p *Payment) timeAfter(correction *journal.Correction, dated []journal.DatedPayment) (stated time.Time) {
+	if i := slices.IndexFunc(dated, func(d journal.DatedPayment) bool { return d.Payment == p.Of }); i >= 0 {
+		stated = dated[i].At
+	} else if statesReceipt(correction) && correction.Supply == 0 && p.At.Before(correction.Stated) {
 		stated = correction.Stated
 	}
-	if payment.Amount == 0 || stated.After(payment.Entered) || stated.Equal(payment.At) {
+	if p.Amount == 0 || stated.After(p.Entered) || stated.Equal(p.At) {
 		return time.Time{}
 	}
 	return stated
+}
+
+func statesReceipt(correction *journal.Correction) bool {
+	return journal.HasEffect(correction.Event, journal.MovesReceipt|journal.MovesResult)
 }
 
 // IsInQuestion reports whether a correction that awaits confirmation may change the amount or the day of payment.
@@ -125,47 +116,62 @@ func (h *History) IsInQuestion(payment *Payment) bool {
 	}
 	stated := h.StatedTime(payment, &pending.Correction)
 	changesDay := !stated.IsZero() && h.Calendar.DateOf(stated) != h.Calendar.DateOf(payment.At)
-	return changesDay || pending.NotPaid || journal.FindFieldValue(pending.Data, procedure.FeePaid) != nil
+	isNamed := pending.Payment == 0 || pending.Payment == payment.Seq
+	return changesDay || pending.NotPaid || (isNamed && journal.FindFieldValue(pending.Data, procedure.FeePaid) != nil)
 }
 
-// latest returns the last payment that counts, or the zero Payment.
-func (l *paymentLedger) latest() Payment {
-	for _, payment := range slices.Backward(l.list) {
-		if payment.Amount > 0 {
-			return payment
+// notePayments records what e did to the case's cash book. Call it after e has been applied to h.Case.
+func (h *History) notePayments(e *journal.Entry) {
+	for i, row := range h.Case.Payments() {
+		if i == len(h.payments) {
+			h.addPayment(row, e)
+			continue
+		}
+
+		payment := &h.payments[i]
+		change := newPaymentChange(e)
+		change.Less = payment.Amount - row.Amount
+		switch {
+		case change.Less > 0, e.Kind == journal.Voided && payment.Amount > 0:
+			payment.Changes = append(payment.Changes, change)
+		case change.Less < 0: // before edition 11, e could undo a transition that had lowered the total
+			payment.Changes = slices.DeleteFunc(payment.Changes, func(undone PaymentChange) bool {
+				return undone.Entry.IsTransition() && undone.Entry.Seq >= e.TakesBack
+			})
+		}
+		payment.Payment = row
+	}
+
+	if e.HasEffect(journal.MovesReceipt|journal.MovesResult|journal.ReplacesValues) && e.Rules.KeepsPayments() {
+		h.datePayments(e)
+	}
+}
+
+// addPayment appends row, which e has added to the cash book. An amount that a correction adds to a payment counts on
+// that payment's day. If there is no such payment, the requester held the money by the time of the request.
+func (h *History) addPayment(row casefile.Payment, e *journal.Entry) {
+	added := Payment{Payment: row, At: row.Entered, Recorded: row.Amount}
+	switch {
+	case e.Kind == journal.Refunded:
+		if approval := lastRecordOf(h.Entries, func(e *journal.Entry) bool { return e.Kind == journal.RefundApproved }); approval != nil {
+			added.Added = new(newPaymentChange(approval))
+		}
+	case e.Kind != journal.Corrected:
+	case row.Of != row.Seq:
+		added.Added = new(newPaymentChange(e))
+		for _, completed := range slices.Backward(h.payments) {
+			if completed.Of == row.Of {
+				added.moveTo(completed.At, e)
+				break
+			}
+		}
+	default:
+		added.Added = new(newPaymentChange(e))
+		if request := e.Correction.Request; request > 0 && e.Rules.KeepsPayments() {
+			added.moveTo(h.Entries[request-1].At, e)
 		}
 	}
-	return Payment{}
-}
-
-// notePayments updates the payments for e. Call it after e has been applied to h.Case.
-func (h *History) notePayments(e *journal.Entry) {
-	ledger := &h.payments
-	increase := h.Case.TotalPaid() - max(ledger.total, h.Case.Predecessor.Paid)
-	ledger.total = h.Case.TotalPaid()
-
-	switch {
-	case e.HasEffect(journal.OpensAgain), e.Kind == journal.TakenBack:
-		ledger.undo(e, increase)
-	case e.HasEffect(journal.CancelsCase):
-		ledger.void(e)
-	case e.HasEffect(journal.MovesReceipt | journal.MovesResult), e.HasEffect(journal.ReplacesValues) && !e.RecordsFee():
-		h.datePayments(e)
-	case !e.RecordsFee():
-	case increase < 0:
-		ledger.reduce(e, -increase, 0)
-	case increase > 0 && e.HasEffect(journal.ReplacesValues):
-		h.addCorrectedPayment(e, increase)
-	case increase > 0:
-		ledger.list = append(ledger.list, newPayment(e, increase))
-	}
-}
-
-func newPayment(e *journal.Entry, amount int64) Payment {
-	return Payment{
-		Seq: e.Seq, Entered: e.At, At: e.At, TakenBy: e.Actor, Service: e.Service,
-		Recorded: amount, Amount: amount, transition: e.Seq,
-	}
+	h.payments = append(h.payments, added)
 }
 
 func newPaymentChange(e *journal.Entry) PaymentChange {
@@ -197,94 +203,59 @@ func (p *Payment) moveTo(at time.Time, e *journal.Entry) {
 
 // datePayments moves the payments whose time e corrects.
 func (h *History) datePayments(e *journal.Entry) {
-	if !e.Rules.KeepsPayments() { // the head was not shown the amount
-		return
+	dated := e.Correction.Dated
+	if !e.Rules.KeepsCashBook() && len(h.payments) > 0 {
+		dated = h.datedByEdition11(e)
 	}
-	if e.Correction.Event == journal.EventCorrect && e.Correction.Stated.IsZero() {
-		return
-	}
-	for i := range h.payments.list {
-		payment := &h.payments.list[i]
-		if at := h.StatedTime(payment, e.Correction); !at.IsZero() {
-			payment.moveTo(at, e)
+	for i := range h.payments {
+		if at := h.payments[i].timeAfter(e.Correction, dated); !at.IsZero() {
+			h.payments[i].moveTo(at, e)
 		}
 	}
 }
 
-// addCorrectedPayment records the amount by which the correction e raises the total. The amount was left out of the
-// latest payment, and so has its taker and its time. If there is no payment, the requester held the money by the time
-// of the request.
-func (h *History) addCorrectedPayment(e *journal.Entry, amount int64) {
-	added := newPayment(e, amount)
-	added.Added = new(newPaymentChange(e))
-
-	if n := len(h.payments.list); n > 0 && !h.payments.list[n-1].isUndone() {
-		last := &h.payments.list[n-1]
-		added.TakenBy, added.Service, added.transition = last.TakenBy, last.Service, last.transition
-		added.moveTo(last.At, e)
-	} else {
-		added.TakenBy, added.Service = e.Correction.By, ""
-		if request := e.Correction.Request; request > 0 && e.Rules.KeepsPayments() {
-			added.moveTo(h.Entries[request-1].At, e)
-		}
+// datedByEdition11 returns the payments that e moved without saying so: that of each transition whose time it corrects,
+// or else the latest.
+func (h *History) datedByEdition11(e *journal.Entry) (dated []journal.DatedPayment) {
+	correction := e.Correction
+	if correction.Event == journal.EventCorrect {
+		return []journal.DatedPayment{{Payment: h.Case.LatestPayment().Of, At: correction.Stated}}
 	}
-	h.payments.list = append(h.payments.list, added)
+	if !correction.Ready.IsZero() {
+		dated = append(dated, journal.DatedPayment{Payment: h.Case.ResultTransition(h.Machine).Seq, At: correction.Ready})
+	}
+	return append(dated, journal.DatedPayment{Payment: cmp.Or(correction.Supply, 1), At: correction.Stated})
 }
 
-// isUndone reports whether the entry that recorded p has been taken back, or cancelled together with p.
-func (p *Payment) isUndone() bool {
-	return slices.ContainsFunc(p.Changes, func(change PaymentChange) bool { return change.Entry.TakesBack > 0 })
+// UnsettledFee describes a result that was handed over although its fee was not simply paid.
+type UnsettledFee struct {
+	// HandedOver is when the result was handed over, and By is the actor who did that.
+	HandedOver time.Time
+	By         string
+	// Due is the fee, and Paid is what has been paid so far. If they are equal, the fee was waived or set by an officer.
+	Due, Paid int64
 }
 
-// reduce takes amount off the payments that were recorded from entry since onwards, the latest first.
-func (l *paymentLedger) reduce(e *journal.Entry, amount, since int64) {
-	for i := len(l.list) - 1; i >= 0 && amount > 0 && l.list[i].Seq >= since; i-- {
-		payment := &l.list[i]
-		change := newPaymentChange(e)
-		change.Less = min(amount, payment.Amount)
-		if change.Less == 0 {
-			continue
-		}
-
-		amount -= change.Less
-		payment.Amount -= change.Less
-		payment.Changes = append(payment.Changes, change)
-	}
-}
-
-// undo handles an entry that restores an earlier state of the case, and so changes its total by increase.
-func (l *paymentLedger) undo(e *journal.Entry, increase int64) {
-	if increase <= 0 {
-		l.reduce(e, -increase, e.TakesBack)
-		return
+// UnsettledFee reports whether the case's result was handed over with a fee that is unpaid, paid in part, overpaid or
+// waived. That can be told only if the case or its procedure gives the fee as a number.
+func (h *History) UnsettledFee() (UnsettledFee, bool) {
+	c := h.Case
+	if c.Outcome != procedure.Done || h.Machine == nil || !h.Machine.TakesPayments() {
+		return UnsettledFee{}, false
 	}
 
-	// Before edition 11, a transition could lower the total. Give back what the undone transitions took.
-	for i := range l.list {
-		payment := &l.list[i]
-		payment.Changes = slices.DeleteFunc(payment.Changes, func(change PaymentChange) bool {
-			isUndone := change.Entry.IsTransition() && change.Entry.Seq >= e.TakesBack
-			if isUndone {
-				payment.Amount += change.Less
-			}
-			return isUndone
-		})
+	// A child case's fee is usually taken in its parent, so the procedure's amount says nothing about it.
+	due, isKnown := h.Machine.FixedFee()
+	isKnown = isKnown && c.Parent.Case == ""
+	isWaived := false
+	if fee := journal.FindFieldValue(c.Data, procedure.FeeDue); fee != nil {
+		due, isKnown = fee.Value.Int, fee.Value.Type == procedure.Money
+		isWaived = due == 0 || fee.Source == journal.Replaced
 	}
-}
-
-// void marks the payments of a case that e voids, and cancels them if e says that no money was taken.
-func (l *paymentLedger) void(e *journal.Entry) {
-	for i := range l.list {
-		payment := &l.list[i]
-		if payment.Amount == 0 {
-			continue
-		}
-
-		change := newPaymentChange(e)
-		if e.UndoesPayment() {
-			change.Less = payment.Amount
-			payment.Amount = 0
-		}
-		payment.Changes = append(payment.Changes, change)
+	if !isKnown || (due == c.TotalPaid() && !isWaived) {
+		return UnsettledFee{}, false
 	}
+
+	ending := h.FinalEntry()
+	return UnsettledFee{cmp.Or(h.HandedOver(), ending.At), ending.Actor, due, c.TotalPaid()}, true
 }

@@ -12,12 +12,13 @@ import (
 func TestEveryCorrectionIsDeclaredCompletely(t *testing.T) {
 	events := journal.CorrectionEvents()
 	for i, def := range journal.Corrections {
+		isRefund := def.Event == journal.EventRefund // it needs a head as a correction does, but is nobody's work
 		for flaw, has := range map[string]bool{
 			"is declared twice":                           slices.Index(events, def.Event) != i,
-			"could be the name of a transition":           !strings.HasPrefix(def.Event, "correction."),
+			"could be the name of a transition":           !strings.HasPrefix(def.Event, "correction.") && !isRefund,
 			"has no title in two languages":               def.Title.VI == def.Title.EN,
 			"is not open to the unit that received it":    !slices.Contains(def.By, journal.ByReceiver),
-			"has no kind of entry, or is an annotation":   def.Kind == "" || def.Kind.IsAnnotation(),
+			"has no kind of entry, or is an annotation":   def.Kind == "" || def.Kind.IsAnnotation() != isRefund,
 			"has no effect":                               def.Effects == 0,
 			"shares its kind of entry, but not an effect": def.Kind.Effects()&def.Effects == 0,
 		} {

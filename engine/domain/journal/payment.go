@@ -1,6 +1,34 @@
 package journal
 
-import "github.com/motcua/motcua/engine/domain/procedure"
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/procedure"
+)
+
+// Reply is the answer to a yes-or-no question that a command may leave open. It is "" if there was no answer.
+type Reply string
+
+// The values of Reply.
+const (
+	Yes Reply = "yes"
+	No  Reply = "no"
+)
+
+// DatedPayment is the part of a [Correction] that says when a payment was really made.
+type DatedPayment struct {
+	Payment int64 // the entry that recorded the payment
+	At      time.Time
+}
+
+// MovesMoney reports whether e records a payment or a refund of its own, as opposed to one in a transition.
+func (e *Entry) MovesMoney() bool { return e.Kind == Paid || e.Kind == Refunded }
+
+// ConcernsMoney reports whether e moves money, or requests, approves or declines a refund. Such an entry is nobody's
+// work: it changes no finding, no charge and no right to take back a transition.
+func (e *Entry) ConcernsMoney() bool {
+	return e.MovesMoney() || (e.Correction != nil && e.Correction.Event == EventRefund)
+}
 
 // RecordsFee reports whether e gives the case's own value for [procedure.FeePaid]. It is false for an amount that was
 // copied from a parent case, a child case or a transferred case, because the money was taken there.

@@ -81,10 +81,14 @@ const (
 // IsComputed reports whether a formula gave the value, which is then nobody's input or work.
 func (d FieldValue) IsComputed() bool { return d.Source == Computed }
 
-// HasInputValues reports whether e has a value that was not computed.
-func (e *Entry) HasInputValues() bool {
-	return slices.ContainsFunc(e.Data, func(d FieldValue) bool { return !d.IsComputed() })
+// IsWork reports whether value, an element of e.Data, can count as somebody's work on the case. A computed value cannot.
+// Nor can the total that was paid, because a fee must have the same effect whether or not a transition records it.
+func (e *Entry) IsWork(value FieldValue) bool {
+	return !value.IsComputed() && (value.Name != procedure.FeePaid || !e.Rules.KeepsCashBook())
 }
+
+// HasInputValues reports whether e has a value that can count as work; see [Entry.IsWork].
+func (e *Entry) HasInputValues() bool { return slices.ContainsFunc(e.Data, e.IsWork) }
 
 // Document is a document that a case has received, such as a birth certificate. It holds only salted hashes; the files
 // are stored outside the journal.

@@ -82,6 +82,8 @@ func computed(m *Machine, inputs string) string {
 }
 
 func TestFormulaIsExactAndRoundsOnce(t *testing.T) {
+	// This is the reference's recipe for the months begun since a due date.
+	const monthsBegun = "data.day <= '2027-02-10' ? 0 : months('2027-02-10', add_days(data.day, -1)) + 1"
 	for _, tt := range []struct {
 		resultType            Type
 		formula, inputs, want string
@@ -114,8 +116,11 @@ func TestFormulaIsExactAndRoundsOnce(t *testing.T) {
 		{Integer, "years(data.day, '2028-02-28')", "day=2008-02-29", "19"},
 		{Integer, "months(data.day, '2026-02-27')", "day=2025-12-31", "1"},
 		{Integer, "months(data.day, '2026-02-28')", "day=2025-12-31", "2"},
-		{Integer, "months('2027-02-10', add_days(data.day, -1)) + 1", "day=2027-03-10", "1"},
-		{Integer, "months('2027-02-10', add_days(data.day, -1)) + 1", "day=2027-03-11", "2"},
+		{Integer, monthsBegun, "day=2027-02-09", "0"},
+		{Integer, monthsBegun, "day=2027-02-10", "0"},
+		{Integer, monthsBegun, "day=2027-02-11", "1"},
+		{Integer, monthsBegun, "day=2027-03-10", "1"},
+		{Integer, monthsBegun, "day=2027-03-11", "2"},
 		{Date, "add_days(data.day, data.pages / 2)", "day=2026-02-27 pages=9", "2026-03-03"},
 		{Date, "add_days(received, data.pages)", "pages=4294967296", "overflow"},
 		{Date, "add_months(data.day, data.pages)", "day=2026-01-31 pages=1", "2026-02-28"},

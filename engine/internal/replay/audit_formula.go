@@ -8,12 +8,15 @@ import (
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
-// computedFeeActs returns an act for each officer who replaced or removed the case's computed fee, or who completed the
+// computedFeeActs returns an act for each officer who replaced, lowered or removed the case's fee, or who completed the
 // case although that fee is not recorded as paid.
 func (ca *caseAudit) computedFeeActs() (acts []act) {
+	hasFee, isOnPaper := false, false
 	for i := range ca.entries {
 		entry := &ca.entries[i]
-		what := ca.feeChange(entry)
+		what := ca.feeChange(entry, isOnPaper)
+		hasFee = hasFee || (journal.FindFieldValue(entry.Data, procedure.FeeDue) != nil && !entry.Kind.IsAnnotation())
+		isOnPaper = isOnPaper || (hasFee && (entry.Issues(procedure.Receipt) || entry.Issues(procedure.Notice)))
 		if what.IsZero() {
 			continue
 		}
@@ -22,28 +25,28 @@ func (ca *caseAudit) computedFeeActs() (acts []act) {
 		if entry.Correction != nil {
 			by = entry.Correction.By
 		}
-		changed := evidenceAct(auditview.CheckFee, entry, by, i18n.T("replaced or removed a computed fee"))
+		changed := evidenceAct(auditview.CheckFee, entry, by, i18n.T("replaced, lowered or removed a fee"))
 		changed.row = ca.rowOfEntry(entry, what)
 		acts = append(acts, changed)
 	}
 	acts = mergeActs(acts)
 
 	file := ca.history.Case
-	isComputed := file.IsComputed(procedure.FeeDue) && ca.history.Machine.Field(procedure.FeePaid) != nil
-	if isComputed && file.Outcome == procedure.Done && !file.Voided && file.Owed() > 0 && file.EndingSeq() > 0 {
+	if ca.history.Machine.TakesPayments() && file.Outcome == procedure.Done && !file.Voided && file.Owed() > 0 && file.EndingSeq() > 0 {
 		ending := &ca.entries[file.EndingSeq()-1]
-		unpaid := evidenceAct(auditview.CheckFee, ending, ending.Actor, i18n.T("completed a case whose computed fee is not recorded as paid"))
+		unpaid := evidenceAct(auditview.CheckFee, ending, ending.Actor, i18n.T("completed a case whose fee is not recorded as paid"))
 		unpaid.row = ca.rowOfEntry(ending, i18n.T("%s of the fee due is not recorded as paid", casefile.AmountText(file.Owed(), ca.history.Calendar.Zone())))
 		acts = append(acts, unpaid)
 	}
 	return acts
 }
 
-// feeChange says how an officer's entry replaced a computed fee, or removed it together with one of its inputs. It
-// returns the zero Text for any other entry, and for an amount that the formula gives, whether or not it was typed.
-func (ca *caseAudit) feeChange(entry *journal.Entry) i18n.Text {
+// feeChange says how an officer's entry replaced a computed fee, lowered a typed one, or removed either. If isOnPaper
+// is true, a receipt or a notice has shown the fee, and a correction that lowers it through its formula counts too. The
+// result is the zero Text for any other entry.
+func (ca *caseAudit) feeChange(entry *journal.Entry, isOnPaper bool) i18n.Text {
 	fee := journal.FindFieldValue(entry.Data, procedure.FeeDue)
-	if fee == nil || !journal.IsOfficer(entry.Actor) || entry.Kind.IsAnnotation() {
+	if fee == nil || !fee.Commitment.IsZero() || !journal.IsOfficer(entry.Actor) || entry.Kind.IsAnnotation() {
 		return i18n.Text{}
 	}
 	zone := ca.history.Calendar.Zone()
@@ -56,8 +59,8 @@ func (ca *caseAudit) feeChange(entry *journal.Entry) i18n.Text {
 		lawful, err := formula.Eval(&facts)
 		switch {
 		case err != nil: // the formula gives no amount to compare with
-		case lawful == fee.Value:
-			return i18n.Text{}
+		case lawful == fee.Value: // it replaces nothing, but it may still be lower than the fee on the paper
+			fee = &journal.FieldValue{Name: fee.Name, Value: fee.Value, Source: journal.Computed}
 		default:
 			return i18n.T("the fee was set to %s, but its formula gives %s", amount(fee), amount(&journal.FieldValue{Value: lawful}))
 		}
@@ -65,13 +68,16 @@ func (ca *caseAudit) feeChange(entry *journal.Entry) i18n.Text {
 
 	old := journal.FindFieldValue(before.Data, procedure.FeeDue)
 	wasComputed := old != nil && old.IsComputed()
+	isLowered := old != nil && fee.Value.IsLess(old.Value)
 	switch {
-	case wasComputed && fee.IsRemoval():
+	case old != nil && fee.IsRemoval():
 		return i18n.T("the fee of %s was removed", amount(old))
 	case old == nil && fee.Source == journal.Replaced:
 		return i18n.T("the fee was set to %s", amount(fee))
-	case fee.Source == journal.Replaced, wasComputed && !fee.IsComputed():
+	case fee.Source == journal.Replaced, !fee.IsComputed() && (wasComputed || isLowered):
 		return i18n.T("the fee was changed from %s to %s", amount(old), amount(fee))
+	case isLowered && isOnPaper && entry.Correction != nil:
+		return i18n.T("a correction lowered the fee from %s to %s after a paper had shown it", amount(old), amount(fee))
 	}
 	return i18n.Text{}
 }

@@ -16,6 +16,9 @@ import (
 // act for each kind of action and author, whose row lists every such change.
 func (ca *caseAudit) paymentActs() (acts []act) {
 	for _, payment := range ca.history.Payments() {
+		if payment.IsRefund() && payment.Added != nil {
+			acts = append(acts, ca.refundAct(&payment))
+		}
 		for _, change := range payment.Changes {
 			if changed, ok := ca.paymentAct(&payment, &change); ok {
 				acts = append(acts, changed)
@@ -23,6 +26,31 @@ func (ca *caseAudit) paymentActs() (acts []act) {
 		}
 	}
 	return mergeActs(acts)
+}
+
+// refundAct describes a refund. Its author is whoever paid it out, and its row names who asked and who approved.
+func (ca *caseAudit) refundAct(refund *history.Payment) act {
+	entry, approval := &ca.entries[refund.Seq-1], refund.Added
+	what := i18n.T("%s was refunded at the request of %v", casefile.AmountText(-refund.Amount, ca.history.Calendar.Zone()), author(approval.By))
+	if approval.ConfirmedBy != approval.By {
+		what = i18n.T("%v, confirmed by %v", what, author(approval.ConfirmedBy))
+	}
+
+	refunded := evidenceAct(auditview.CheckPayment, entry, refund.TakenBy, i18n.T("paid out a refund"))
+	if ca.isAnyInPeriod(refund.Times()) {
+		refunded.amount = -refund.Amount
+	}
+	refunded.row = ca.rowOfEntry(entry, what)
+	return refunded
+}
+
+// isAnyInPeriod reports whether one of times is in the audit's period, or the audit has none.
+func (ca *caseAudit) isAnyInPeriod(times []time.Time) bool {
+	first, last, hasPeriod := ca.verdict.Period.Dates()
+	return !hasPeriod || slices.ContainsFunc(times, func(at time.Time) bool {
+		day := ca.history.Calendar.DateOf(at)
+		return first <= day && day <= last
+	})
 }
 
 // mergeActs joins the acts of one case that have the same key. The first keeps its row, which then describes them all.
@@ -56,7 +84,7 @@ func (ca *caseAudit) paymentAct(payment *history.Payment, change *history.Paymen
 	case entry.HasEffect(journal.CancelsCase), change.IsMove() && cal.DateOf(change.From) == cal.DateOf(change.To):
 		return act{}, false
 	case change.IsMove():
-		amount = payment.Recorded
+		amount = max(payment.Recorded, -payment.Recorded)
 		action = i18n.T("entered a payment that counts on another day")
 		what = i18n.T("%s moves from %s to %s",
 			casefile.AmountText(amount, zone), zone.Format(change.From, "{date}"), zone.Format(change.To, "{date}"))
@@ -72,9 +100,7 @@ func (ca *caseAudit) paymentAct(payment *history.Payment, change *history.Paymen
 	}
 
 	changed := evidenceAct(auditview.CheckPayment, change.Entry, change.By, action)
-	first, last, hasPeriod := ca.verdict.Period.Dates()
-	isInPeriod := func(at time.Time) bool { return first <= cal.DateOf(at) && cal.DateOf(at) <= last }
-	if !hasPeriod || slices.ContainsFunc(append(payment.Times(), change.Entry.At), isInPeriod) {
+	if ca.isAnyInPeriod(append(payment.Times(), change.Entry.At)) {
 		changed.amount = amount
 	}
 	changed.row = ca.rowOfEntry(change.Entry, what)
@@ -85,8 +111,10 @@ func (ca *caseAudit) paymentAct(payment *history.Payment, change *history.Paymen
 // a reopening has undone counts too.
 func (ca *caseAudit) voidingActs(entry *journal.Entry) []act {
 	var recorded int64
-	if payments := ca.history.Payments(); len(payments) > 0 {
-		recorded = payments[len(payments)-1].Recorded
+	for _, payment := range ca.history.Payments() {
+		if !payment.IsRefund() {
+			recorded = payment.Recorded
+		}
 	}
 	if !ca.history.WasFinishedBeforeVoid() && recorded == 0 {
 		return nil

@@ -6,17 +6,16 @@ import (
 
 	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
-	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// EachPaid calls visit for each of a district's cases that has, or once had, a payment in period. It includes voided
+// EachPaid calls visit with pages of a district's cases that concern the book of fees of period. It includes voided
 // cases and those of merged districts, but no confidential cases. Check the caller's permission first.
 //
-// Each case is loaded with its history. The stored summaries say which cases to load, so a case without such a payment
+// Each case is loaded with its history. The stored summaries say which cases to load, so any other case
 // is visited only if its summary is stale.
-func (l *Lister) EachPaid(ctx context.Context, district string, period store.TimeRange, visit func(*presenter.Case)) error {
+func (l *Lister) EachPaid(ctx context.Context, district string, period store.TimeRange, visit func([]Item) error) error {
 	logs, err := l.Districts.Logs(ctx, district)
 	if err != nil {
 		return err
@@ -65,19 +64,16 @@ func (l *Lister) paidKeys(ctx context.Context, log string, period store.TimeRang
 	return store.Keys(log, slices.Compact(ids)), nil
 }
 
-func (l *Lister) visitPaid(ctx context.Context, page []store.Key, visit func(*presenter.Case)) error {
+func (l *Lister) visitPaid(ctx context.Context, page []store.Key, visit func([]Item) error) error {
 	items, err := l.Load(ctx, page)
 	if err != nil {
 		return err
 	}
-	for _, c := range LoadedCases(items) {
-		if c.Machine.Confidential {
-			continue
-		}
-		if err := l.read.AddHistory(ctx, c); err != nil {
+	items = slices.DeleteFunc(items, func(item Item) bool { return item.Case == nil || item.Case.Machine.Confidential })
+	for _, item := range items {
+		if err := l.read.AddHistory(ctx, item.Case); err != nil {
 			return err
 		}
-		visit(c)
 	}
-	return nil
+	return visit(items)
 }

@@ -123,6 +123,20 @@ func (s *Source) ParentKey(ctx context.Context, file *casefile.Case) (string, er
 // so, the given case must not be reopened, because one application would then have two open cases. A later case that
 // was voided does not count.
 func (s *Source) IsFollowed(ctx context.Context, key store.Key) (bool, error) {
+	// A voided opening was a mistake, and must not keep this case from being reopened.
+	return s.hasFollower(ctx, key, func(follower *casefile.Case) bool { return !follower.Voided })
+}
+
+// HasPassedOnFee reports whether a replacement of the given voided case counts its fee as paid. A replacement that was
+// voided in turn still holds that money, unless it was a duplicate.
+func (s *Source) HasPassedOnFee(ctx context.Context, key store.Key) (bool, error) {
+	return s.hasFollower(ctx, key, func(follower *casefile.Case) bool {
+		return follower.Predecessor.Paid > 0 && !follower.IsDuplicate()
+	})
+}
+
+// hasFollower reports whether a later case that matches follows the given case, or any case in another district does.
+func (s *Source) hasFollower(ctx context.Context, key store.Key, matches func(*casefile.Case) bool) (bool, error) {
 	followers, err := s.followersOf(ctx, key)
 	if err != nil {
 		return false, err
@@ -130,13 +144,13 @@ func (s *Source) IsFollowed(ctx context.Context, key store.Key) (bool, error) {
 
 	for _, followerKey := range followers {
 		follower, err := s.LoadCase(ctx, followerKey)
-		if errors.Is(err, errs.ErrCorrupt) { // the damaged case may be open, so assume that it is
+		if errors.Is(err, errs.ErrCorrupt) { // the damaged case may match, so assume that it does
 			return true, nil
 		}
 		if err != nil {
 			return false, err
 		}
-		if !follower.Voided { // a voided opening was a mistake, and must not keep this case from being reopened
+		if matches(follower.Case) {
 			return true, nil
 		}
 	}

@@ -2,7 +2,6 @@ package presenter
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/engine/domain/procedure"
@@ -83,17 +82,18 @@ func (c *Case) Revocation() int64 {
 // and "" if the case is not waiting for a payment, or if the amount is not set.
 func (c *Case) FeeToPay() (amount *int64, text string) {
 	state := c.Machine.State(c.File.State)
-	isPayment := state.IsPayment() || state.NationalStatus == statusToPay
-	field := c.Machine.Field(procedure.FeeDue)
-	if !isPayment || field == nil || field.Type != procedure.Money {
-		return nil, ""
-	}
-	if c.File.Value(procedure.FeeDue).Type != procedure.Money {
+	_, isFixed := c.Machine.FixedFee()
+	hasAmount := c.File.Value(procedure.FeeDue).Type == procedure.Money || (isFixed && state.IsPayment())
+	if !asksForFee(state) || !hasAmount {
 		return nil, ""
 	}
 
-	owed := c.current().Owed()
-	return &owed, c.written(procedure.FeeDue, strconv.FormatInt(owed, 10))
+	owed := c.owed()
+	return &owed, c.amount(owed).Text
+}
+
+func asksForFee(state *procedure.State) bool {
+	return state.IsPayment() || state.NationalStatus == statusToPay
 }
 
 // IsAnswer reports whether a transition could be the applicant's reply to what a state asks of them, such as supplying

@@ -2,6 +2,7 @@ package presenter
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
@@ -31,7 +32,8 @@ func (c *Case) FeeOfOpening(opening decider.Command, now time.Time) string {
 	if err != nil {
 		return ""
 	}
-	return c.feeToCheck(decision.After())
+	owed := decision.After().Owed()
+	return textIf(owed > 0, strconv.FormatInt(owed, 10))
 }
 
 // PreviewOpening sets doc.ResultDue to the due date that the applicant's receipt would show if the case were opened and

@@ -20,6 +20,8 @@ import (
 func (c *Case) Ending() view.ResultSummary {
 	doc := view.ResultSummary{
 		FeePaid:           c.paidText(),
+		IsOwed:            c.owed() > 0,
+		Refund:            textIf(c.File.ApprovedRefund() > 0, c.amount(c.File.ApprovedRefund()).Text),
 		IsSignedWithdrawn: c.File.IsWithdrawn(c.Machine, procedure.Signed),
 		IsNumberWithdrawn: c.File.IsWithdrawn(c.Machine, procedure.ResultNumber),
 	}

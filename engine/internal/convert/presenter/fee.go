@@ -28,14 +28,15 @@ func (c *Case) unpaidFee() string {
 	if c.File.TotalPaid() == 0 {
 		return c.Fee()
 	}
-	owed := c.current().Owed()
+	owed := c.owed()
 	return textIf(owed > 0, c.amount(owed).Text)
 }
 
 // OutstandingFee returns the fee that the applicant may still have to pay. It returns "" once the fee is paid in full,
 // the application is refused, or the case has ended.
 func (c *Case) OutstandingFee() string {
-	isWaived := c.File.Value(procedure.FeePaid).Type == procedure.Money && c.current().Owed() == 0
+	isWaived := c.File.Value(procedure.FeePaid).Type == procedure.Money && c.File.TotalPaid() == 0 &&
+		c.File.Refunded() == 0 && c.current().Owed() == 0
 	if isWaived || c.File.Ended() || c.History.RefusalInForce() != nil {
 		return ""
 	}
@@ -47,12 +48,14 @@ func (c *Case) OutstandingFee() string {
 func (c *Case) paidText() string {
 	// Add up each day, because an amount that was corrected upwards was paid only once.
 	byDay := map[calendar.Date]int64{}
+	var parts, refunds []string
 	for _, payment := range c.History.Payments() {
 		if payment.Amount > 0 {
 			byDay[c.Calendar().DateOf(payment.At)] += payment.Amount
+		} else if payment.IsRefund() {
+			refunds = append(refunds, c.tr("%s refunded on %s", c.amount(-payment.Amount).Text, c.dayOf(payment.At)))
 		}
 	}
-	var parts []string
 	for _, day := range slices.Sorted(maps.Keys(byDay)) {
 		parts = append(parts, c.tr("%s paid on %s", c.amount(byDay[day]).Text, c.Calendar().Zone().FormatDate(day)))
 	}
@@ -61,7 +64,45 @@ func (c *Case) paidText() string {
 	if copied := c.File.TotalPaid() - own; copied > 0 && !c.File.Voided {
 		parts = append(parts, c.tr("%s paid in another case", c.amount(copied).Text))
 	}
-	return strings.Join(parts, "; ")
+	return joinClauses(append(parts, refunds...)...)
+}
+
+// joinClauses joins with semicolons those of clauses that are not empty. Only the first may begin with a capital.
+func joinClauses(clauses ...string) (joined string) {
+	for _, clause := range clauses {
+		if joined != "" && clause != "" {
+			joined, clause = strings.TrimSuffix(joined, ".")+"; ", i18n.Uncapitalise(clause)
+		}
+		joined += clause
+	}
+	return joined
+}
+
+// feeStatement returns what a receipt or a demand says about the fee: its amount, what was paid and when, and what is
+// still owed. c.History must be loaded.
+func (c *Case) feeStatement() string {
+	paid, owed := c.paidText(), c.owed()
+	return joinClauses(c.Fee(), paid, textIf(paid != "" && owed > 0, c.tr("%s is still owed", c.amount(owed).Text)))
+}
+
+// owed returns the part of the fee that has not been paid, as of c.Now. It is 0 unless the case or its procedure gives
+// the fee as a number.
+func (c *Case) owed() int64 {
+	current := c.current()
+	if fixed, ok := c.Machine.FixedFee(); ok && !current.Value(procedure.FeeDue).IsAmount() {
+		return max(fixed-current.TotalPaid(), 0)
+	}
+	return current.Owed()
+}
+
+// amountHelp returns the help text of the amount in the form of a payment or a refund. c.History must be loaded.
+func (c *Case) amountHelp(event string) string {
+	statement := c.feeStatement()
+	help := textIf(statement != "", c.tr("Fee:")+" "+strings.TrimSuffix(statement, ".")+".")
+	if event == journal.EventPay {
+		help += " " + c.tr("Enter only what you are taking now.")
+	}
+	return strings.TrimSpace(help)
 }
 
 // markCancelledFee rewrites the amount paid in fields if the case's void has cancelled its payments, because a void
@@ -92,7 +133,7 @@ func (c *Case) feeToCheck(file *casefile.Case) string {
 // feeHelp returns the help text of the form field that records a payment. c.History must be loaded.
 func (c *Case) feeHelp() string {
 	if c.File.TotalPaid() > 0 {
-		if owed := c.current().Owed(); owed > 0 {
+		if owed := c.owed(); owed > 0 {
 			return c.tr("%s. Take the %s that is still owed, and enter the total, %s.",
 				c.paidText(), c.amount(owed).Text, c.Fee())
 		}
@@ -133,7 +174,7 @@ func (c *Case) PaymentWarning() string {
 			c.amount(paid).Text, c.dayOf(at), c.Number)
 	}
 	payments := c.History.Payments()
-	if len(payments) == 0 {
+	if len(payments) == 0 || c.File.Refunded() > 0 {
 		return ""
 	}
 	return c.tr("A payment of %s was recorded in the voided case %s, and then undone. Check whether the applicant has paid before you collect it",

@@ -20,27 +20,45 @@ type FeeBook struct {
 
 	district    *District
 	first, last calendar.Date
+	takenBy     string // the officer to whom the book is narrowed, or ""
 	rows        []feeRow
+	unsettled   []unsettledRow
 }
 
 type feeRow struct {
 	view.Payment
 	at        time.Time
+	taker     string // the ID of the actor who handled the money
 	procedure string // the procedure's name, which stays the same when its title changes
 }
 
-// FeeBook returns an empty book of fees for the days from first to last.
-func (d *District) FeeBook(first, last calendar.Date) *FeeBook {
-	days := view.TimeRange{From: d.Calendar().Midnight(first), Until: d.Calendar().Midnight(last + 1)}
-	return &FeeBook{Days: days, district: d, first: first, last: last}
+type unsettledRow struct {
+	view.UnsettledFee
+	at time.Time
 }
 
-// Add adds those payments of c that concern the period. c.History must be loaded.
-func (b *FeeBook) Add(c *Case) {
+// FeeBook returns an empty book of fees for the days from first to last. Unless takenBy is "", the book has only the
+// money that this officer handled, and the results that they handed over.
+func (d *District) FeeBook(first, last calendar.Date, takenBy string) *FeeBook {
+	days := view.TimeRange{From: d.Calendar().Midnight(first), Until: d.Calendar().Midnight(last + 1)}
+	return &FeeBook{Days: days, district: d, first: first, last: last, takenBy: takenBy}
+}
+
+// Add adds what concerns the book in c, whose applicant is payer. c.History must be loaded.
+func (b *FeeBook) Add(c *Case, payer string) {
+	isOfBook := func(actor string) bool { return b.takenBy == "" || b.takenBy == actor }
 	for _, payment := range c.History.Payments() {
-		if slices.ContainsFunc(payment.Times(), b.Days.Contains) {
-			b.rows = append(b.rows, feeRow{c.payment(&payment), payment.At, c.File.Procedure})
+		if isOfBook(payment.TakenBy) && slices.ContainsFunc(payment.Times(), b.Days.Contains) {
+			row := feeRow{c.payment(&payment), payment.At, payment.TakenBy, c.File.Procedure}
+			row.Payer = payer
+			b.rows = append(b.rows, row)
 		}
+	}
+
+	if fee, ok := c.History.UnsettledFee(); ok && isOfBook(fee.By) && b.Days.Contains(fee.HandedOver) {
+		row := unsettledRow{c.unsettledFee(fee), fee.HandedOver}
+		row.Payer = payer
+		b.unsettled = append(b.unsettled, row)
 	}
 }
 
@@ -52,31 +70,85 @@ func (b *FeeBook) View() *view.FeeBook {
 	if b.last != b.first {
 		book.Period = d.tr("Payments taken from %s to %s", zone.FormatDate(b.first), zone.FormatDate(b.last))
 	}
+	if b.takenBy != "" {
+		book.Taker = d.OfficerAt(b.takenBy, b.Days.Until)
+	}
 
 	slices.SortStableFunc(b.rows, func(x, y feeRow) int {
 		return cmp.Or(x.at.Compare(y.at), cmp.Compare(x.Number, y.Number))
 	})
-	var total, elsewhere int64
-	subtotals := map[string]view.FeeSubtotal{}
+	var counted []feeRow
+	var total, refunds, elsewhere int64
 	for _, row := range b.rows {
 		if !b.Days.Contains(row.at) {
 			book.Elsewhere = append(book.Elsewhere, row.Payment)
 			elsewhere += row.Amount.Value
 			continue
 		}
-
+		counted = append(counted, row)
 		book.Payments = append(book.Payments, row.Payment)
 		total += row.Amount.Value
-		sum := subtotals[row.procedure].Amount.Value + row.Amount.Value
-		subtotals[row.procedure] = view.FeeSubtotal{Procedure: row.Procedure, Amount: d.amount(sum)}
+		refunds += min(row.Amount.Value, 0)
 	}
+	book.Total, book.Refunds, book.ElsewhereTotal = d.amount(total), d.amount(refunds), d.amount(elsewhere)
+	b.addSubtotals(book, counted)
 
-	book.Total = d.amount(total)
-	book.ElsewhereTotal = d.amount(elsewhere)
-	for _, name := range slices.Sorted(maps.Keys(subtotals)) {
-		book.ByProcedure = append(book.ByProcedure, subtotals[name])
+	slices.SortFunc(b.unsettled, func(x, y unsettledRow) int {
+		return cmp.Or(x.at.Compare(y.at), cmp.Compare(x.Number, y.Number))
+	})
+	for _, row := range b.unsettled {
+		book.Unsettled = append(book.Unsettled, row.UnsettledFee)
 	}
 	return book
+}
+
+func (b *FeeBook) addSubtotals(book *view.FeeBook, rows []feeRow) {
+	// groupOf returns the key by which a row is grouped and sorted, and the heading of its subtotal.
+	subtotals := func(groupOf func(row *feeRow) (string, view.FeeSubtotal)) (list []view.FeeSubtotal) {
+		byKey := map[string]view.FeeSubtotal{}
+		for i := range rows {
+			key, subtotal := groupOf(&rows[i])
+			subtotal.Amount = b.district.amount(byKey[key].Amount.Value + rows[i].Amount.Value)
+			byKey[key] = subtotal
+		}
+		for _, key := range slices.Sorted(maps.Keys(byKey)) {
+			list = append(list, byKey[key])
+		}
+		return list
+	}
+
+	book.ByDay = subtotals(func(row *feeRow) (string, view.FeeSubtotal) {
+		return row.Day.String(), view.FeeSubtotal{Title: row.DayText}
+	})
+	book.ByProcedure = subtotals(func(row *feeRow) (string, view.FeeSubtotal) {
+		return row.procedure, view.FeeSubtotal{Title: row.Procedure}
+	})
+	book.ByTaker = subtotals(func(row *feeRow) (string, view.FeeSubtotal) {
+		if !journal.IsOfficer(row.taker) { // each program has a subtotal of its own
+			return row.taker + " " + row.TakenBy, view.FeeSubtotal{Title: row.TakenBy}
+		}
+		return row.taker, view.FeeSubtotal{Title: row.TakenBy, Officer: row.taker}
+	})
+}
+
+func (c *Case) unsettledFee(fee history.UnsettledFee) view.UnsettledFee {
+	row := view.UnsettledFee{
+		DayText: c.dayOf(fee.HandedOver), By: c.actor(c.History.FinalEntry().Entry),
+		Number: c.Number, Procedure: c.Machine.Title.In(c.Lang), Due: c.amount(fee.Due), Paid: c.amount(fee.Paid),
+	}
+	switch {
+	case fee.Paid > fee.Due:
+		row.Remark = c.tr("Overpaid by %s", c.amount(fee.Paid-fee.Due).Text)
+	case fee.Due == 0:
+		row.Remark = c.tr("fee::Waived")
+	case fee.Paid == 0:
+		row.Remark = c.tr("fee::Unpaid")
+	case fee.Paid < fee.Due:
+		row.Remark = c.tr("Paid in part; %s is still owed", c.amount(fee.Due-fee.Paid).Text)
+	default:
+		row.Remark = c.tr("An officer replaced the computed fee")
+	}
+	return row
 }
 
 // payment puts one of the case's payments into words.
@@ -84,6 +156,7 @@ func (c *Case) payment(payment *history.Payment) view.Payment {
 	row := view.Payment{
 		Day:       c.Calendar().DateOf(payment.At),
 		DayText:   c.dayOf(payment.At),
+		TimeText:  c.Calendar().Zone().Format(payment.At, "15:04"),
 		Number:    c.Number,
 		Procedure: c.Machine.Title.In(c.Lang),
 		TakenBy:   c.OfficerAt(payment.TakenBy, payment.Entered),
@@ -92,7 +165,14 @@ func (c *Case) payment(payment *history.Payment) view.Payment {
 	if payment.TakenBy == journal.Program {
 		row.TakenBy = cmp.Or(payment.Service, c.tr("program"))
 	}
-	if payment.Added != nil {
+	if entry := c.History.Entries[payment.Seq-1].Recorded; entry.Kind == journal.Paid && !entry.Reason.IsZero() {
+		row.Reference = c.reasons()[entry.Seq]
+	}
+	switch {
+	case payment.Added == nil:
+	case payment.IsRefund():
+		row.Notes = append(row.Notes, c.withAuthor(c.tr("fee::Refund"), payment.Added))
+	default:
 		row.Notes = append(row.Notes, c.withAuthor(c.tr("Correction of an amount that was entered too low"), payment.Added))
 	}
 	for i := range payment.Changes {
@@ -110,7 +190,11 @@ func (c *Case) payment(payment *history.Payment) view.Payment {
 func (c *Case) pendingPaymentChange() string {
 	pending := c.File.Pending
 	if total := journal.FindFieldValue(pending.Data, procedure.FeePaid); total != nil {
-		return c.tr("the case's total is corrected to %s", c.amount(total.Value.Int).Text)
+		corrected := total.Value.Int
+		if pending.Amount != 0 { // more may have been paid since the request
+			corrected = c.File.TotalPaid() + pending.Amount
+		}
+		return c.tr("the case's total is corrected to %s", c.amount(corrected).Text)
 	}
 	return cmp.Or(c.paymentMoves(&pending.Correction), c.tr("the fee was recorded by mistake"))
 }

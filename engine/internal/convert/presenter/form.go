@@ -40,6 +40,7 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 		if field.Name == procedure.NeedReason {
 			field.Help = c.helpForReason(option, field.Help)
 		}
+		c.explainMoney(&field, &fields[i], option)
 		if field.Name == casefile.RequestDue && option.Event == journal.EventRequestAsk {
 			field.Help = c.tr("The office that you ask gets at least five working days to answer.")
 		}
@@ -63,6 +64,21 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 	}
 	c.requireAddressForPost(form)
 	return form
+}
+
+// explainMoney adds help to field if it records or corrects money. asked is the decider's description of it.
+func (c *Case) explainMoney(field *view.FormField, asked *decider.Field, option *decider.Option) {
+	switch {
+	case !c.File.Started(): // the case has no state yet, and so no fee to pay
+	case field.Name == casefile.AmountName && asked.Declared == nil:
+		field.Help, field.Limits = c.amountHelp(option.Event), ""
+	case field.Name != procedure.FeePaid:
+	case journal.HasEffect(option.Event, journal.ReplacesValues):
+		field.Help = c.tr("Only for an amount that was mistyped: enter the case's total as it should be. If more was paid later, take a payment instead. If money is given back, refund it.")
+	default:
+		field.Help = strings.TrimSpace(c.feeHelp() + " " + field.Help)
+		field.FeeDue = c.feeToCheck(c.current())
+	}
 }
 
 // helpForReason returns the help for the reason in an option's form, which says who will read it. help is the field's
@@ -177,13 +193,6 @@ func (c *Case) formField(asked *decider.Field) view.FormField {
 		field.Type = view.TypeArray
 	case field.Name == casefile.AnswerName:
 		field.Type = view.TypeInteger
-	}
-
-	// If the field records a payment, show the fee in its help text. A case that is not yet opened has no state, and so
-	// no fee to pay.
-	if field.Name == procedure.FeePaid && c.File.Started() {
-		field.Help = strings.TrimSpace(c.feeHelp() + " " + field.Help)
-		field.FeeDue = c.feeToCheck(c.current())
 	}
 
 	// The engine treats an empty text as missing, so make validators reject it too. A list of choices already excludes

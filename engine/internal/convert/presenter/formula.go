@@ -86,7 +86,8 @@ func (c *Case) previewComputed(doc *view.Preview, after *casefile.Case) {
 		}
 	}
 
-	if difference := c.feeDifference(before, casefile.Facts{Case: after, Instant: after.At}); difference != "" {
+	facts := casefile.Facts{Case: after, Instant: after.At}
+	if difference := c.feeDifference(before, facts, journal.RulesEdition); difference != "" {
 		title := c.title(c.Labels.Data, procedure.FeeDue)
 		addEffect(doc, title, difference, c.tr("to charge that, correct the fee as well"))
 		doc.Warnings = append(doc.Warnings, title+": "+difference+".")
@@ -109,9 +110,9 @@ func (c *Case) stoppedTimerOf(field string, after *casefile.Case) string {
 // feeDifference says what the fee's formula would give after a correction, if the correction changes that amount but
 // leaves the fee as it is; see [casefile.Case.HasFixedFee]. Otherwise it returns "". before is the case without the
 // correction, and after describes the case with it.
-func (c *Case) feeDifference(before *casefile.Case, after casefile.Facts) string {
+func (c *Case) feeDifference(before *casefile.Case, after casefile.Facts, rules journal.Edition) string {
 	formula := c.Machine.Formula(procedure.FeeDue)
-	if formula == nil || formula.Field.Type != procedure.Money || !before.HasFixedFee() {
+	if formula == nil || formula.Field.Type != procedure.Money || !before.HasFixedFee(rules) {
 		return ""
 	}
 
@@ -138,5 +139,5 @@ func (c *Case) feeDifferenceOf(e *journal.Entry) string {
 	}
 
 	before := c.replay.CaseBefore(c.History, e.Seq)
-	return c.feeDifference(before, casefile.Facts{Case: before, Draft: e, Instant: e.At})
+	return c.feeDifference(before, casefile.Facts{Case: before, Draft: e, Instant: e.At}, e.Rules)
 }

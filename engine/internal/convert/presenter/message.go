@@ -263,7 +263,12 @@ func (c *Case) waitMessage() string {
 	if len(waiting.File.Lacks) > 0 {
 		return c.withDeadline(c.tr("We need more from you before we can continue."), waiting)
 	}
-	return c.withDeadline(c.tr("The case is waiting for you: %s.", i18n.Uncapitalise(waiting.AskTitle())), waiting)
+
+	message := c.tr("The case is waiting for you: %s.", i18n.Uncapitalise(waiting.AskTitle()))
+	if fee, written := waiting.FeeToPay(); Deref(fee) > 0 {
+		message += " " + c.tr("The amount to pay is %s.", written)
+	}
+	return c.withDeadline(message, waiting)
 }
 
 // withDeadline completes message, which asks the applicant to do something, with any deadline and what happens after

@@ -15,10 +15,22 @@ import (
 // Notice returns a warning to show to the user whose command has just created entry e, or nil if there is none. For
 // example, it warns that a requested correction has no effect until a unit head confirms it.
 func (c *Case) Notice(e *journal.Entry) *string {
+	if e.HasEffect(journal.ApprovesRefund) {
+		return new(c.tr("The refund is approved. Whoever gives the money back must record that it was paid out"))
+	}
+
 	switch e.Kind {
 	case journal.CorrectionRequested:
-		if heads := c.confirmers(e.At); heads != "" {
-			return new(c.tr("Nothing changes until %s confirms the correction", heads))
+		heads := c.confirmers(e.At)
+		if heads != "" && e.ConcernsMoney() {
+			return new(c.tr("Give no money back until %s confirms the refund", heads))
+		}
+		if heads != "" {
+			return c.withPaymentNotice(new(c.tr("Nothing changes until %s confirms the correction", heads)), e.Correction)
+		}
+	case journal.Paid:
+		if due := c.File.Value(procedure.FeeDue); due.Type == procedure.Money && c.File.TotalPaid() > due.Int {
+			return new(c.tr("The case has now been paid %s more than its fee", c.amount(c.File.TotalPaid()-due.Int).Text))
 		}
 	case journal.Opened:
 		return c.withDateNotice(c.withReceiptNotice(c.openingNotice()), e)
@@ -66,7 +78,8 @@ func (c *Case) openingNotice() *string {
 	zone := c.Calendar().Zone()
 	if pending := c.File.Pending; pending != nil {
 		from := view.FormatTime(pending.Stated, zone)
-		return new(c.tr("The time limits will count from %s once %s confirms", from, c.confirmers(c.Now)))
+		notice := new(c.tr("The time limits will count from %s once %s confirms", from, c.confirmers(c.Now)))
+		return c.withPaymentNotice(notice, &pending.Correction)
 	}
 
 	voided := &c.File.Predecessor

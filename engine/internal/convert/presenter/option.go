@@ -102,6 +102,9 @@ func (c *Case) option(o *decider.Option, needs []procedure.Need) view.Option {
 		doc.Refusal = new(Refusal(o.Refusal, c.Lang))
 		doc.Refusal.Machine = c.Machine
 	}
+	if o.Event == journal.EventPayOut && c.File.ApprovedRefund() > 0 {
+		doc.Title = c.tr("Pay out the refund of %s", c.amount(c.File.ApprovedRefund()).Text)
+	}
 	doc.Computed = c.computedValues(o.Computed)
 	if o.Preview != nil { // only a correction, or the decision on a requested correction, has a preview
 		doc.Preview = c.preview(o)
@@ -202,6 +205,8 @@ func (c *Case) actorTitle(option *decider.Option, by string) string {
 		return c.tr("anyone with access to the case")
 	case by == decider.ByAuditor:
 		return c.tr("an auditor who does not work on the case")
+	case by == journal.ByTaker:
+		return c.tr("an officer who takes fees")
 	case by == journal.ByMaker:
 		return c.tr("the person who took the action")
 	case by == decider.ByRespondent:

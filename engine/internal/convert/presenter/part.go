@@ -36,7 +36,7 @@ func MayNeedApplicant(f *casefile.Case) bool {
 // NeedsApplicant reports whether the case cannot continue until the applicant does something, such as send documents or
 // pay. Collecting the result does not count. c.History must be loaded.
 func (c *Case) NeedsApplicant() bool {
-	if !MayNeedApplicant(c.File) {
+	if !MayNeedApplicant(c.File) || c.isPaidUp() {
 		return false
 	}
 	if len(c.File.Lacks) > 0 || c.History.Resolved.IsZero() {
@@ -45,6 +45,8 @@ func (c *Case) NeedsApplicant() bool {
 
 	return asksBeforeHandOver(c.Machine, c.Machine.State(c.File.State))
 }
+
+func (c *Case) isPaidUp() bool { return c.File.IsPaidUp(c.Machine, c.Calendar()) }
 
 // asksBeforeHandOver reports whether the applicant must pay or respond before they can collect the result. It expects a
 // state in which the office has finished its work and is waiting for the applicant.

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/decider"
 	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -24,19 +25,27 @@ func (c *Case) previewPayment(doc *view.Preview, preview *decider.Preview) {
 	own, at := c.History.Paid()
 	change := preview.After.TotalPaid() - c.File.TotalPaid()
 
-	switch moves := c.paymentMoves(correction); {
-	case moves != "":
-		isTaker := func(payment history.Payment) bool {
-			return slices.Contains(preview.Confirmers, payment.TakenBy) || (preview.Alone && payment.TakenBy == correction.By)
+	if correction.PaidAtReady != "" && c.File.Ended() {
+		handedOver := correction.Ready
+		if correction.PaidAtReady == journal.No {
+			handedOver = c.endedAt()
 		}
+		addEffect(doc, c.tr("at_time::Handed over"), view.FormatTime(handedOver, c.Calendar().Zone()), "")
+	}
+
+	switch moves, stays := c.paymentMoves(correction), c.paymentsThatStay(correction); {
+	case journal.HasEffect(correction.Event, journal.ApprovesRefund):
+		c.previewRefund(doc, correction.Amount)
+	case moves != "":
+		isTaker := slices.ContainsFunc(preview.Confirmers, c.File.IsTaker) || (preview.Alone && c.File.IsTaker(correction.By))
 		aside := c.tr("it stays on the day of its entry if the person who took it confirms")
-		addEffect(doc, title, moves, textIf(slices.ContainsFunc(c.History.Payments(), isTaker), aside))
+		addEffect(doc, title, moves, textIf(isTaker, aside))
 		doc.Warnings = append(doc.Warnings, title+": "+moves+".")
-	case journal.HasEffect(correction.Event, journal.ReplacesValues) && change > 0 && own == 0:
-		addEffect(doc, title, c.tr("%s is added on the day of this request", c.amount(change).Text), "")
-	case own == 0:
+	case stays != "":
+		addEffect(doc, title, stays, "")
 	case journal.HasEffect(correction.Event, journal.ReplacesValues) && change != 0:
-		doc.Effects = append(doc.Effects, newReplacement(title, c.paidText(), c.amount(max(own+change, 0)).Text))
+		c.previewAmount(doc, correction.Payment, change)
+	case own <= 0:
 	case correction.NotPaid && journal.HasEffect(correction.Event, journal.UndoesEnding):
 		outcome := c.tr("%s leaves the total of %s", c.amount(-change).Text, c.dayOf(at))
 		addEffect(doc, title, outcome, c.tr("confirming says that this money was never taken"))
@@ -47,10 +56,72 @@ func (c *Case) previewPayment(doc *view.Preview, preview *decider.Preview) {
 		}
 		addEffect(doc, title, c.tr("%s leaves the total of %s", c.amount(own).Text, c.dayOf(at)), aside)
 	case journal.HasEffect(correction.Event, journal.MayUndoPayment):
-		mayUndo := journal.HasEffect(correction.Event, journal.CancelsCase) || c.File.HasPaymentInEnding()
+		mayUndo := journal.HasEffect(correction.Event, journal.CancelsCase) || c.File.HasPaymentInEnding(journal.RulesEdition)
 		aside := textIf(mayUndo, c.tr("if no money was taken in this case, the request must say so"))
 		addEffect(doc, title, c.tr("%s stays in the total", c.paidText()), aside)
 	}
+}
+
+// previewAmount adds the line for a correction that changes the total by change. seq is the payment that it names, or 0.
+func (c *Case) previewAmount(doc *view.Preview, seq, change int64) {
+	title := c.tr("Book of fees")
+	i := slices.IndexFunc(c.History.Payments(), func(payment history.Payment) bool { return payment.Seq == seq })
+	if i < 0 {
+		if own, _ := c.History.Paid(); own > 0 { // an earlier release recorded the request, and named no payment
+			doc.Effects = append(doc.Effects, newReplacement(title, c.paidText(), c.amount(max(own+change, 0)).Text))
+		} else if change > 0 {
+			addEffect(doc, title, c.tr("%s is added on the day of this request", c.amount(change).Text), "")
+		}
+		return
+	}
+
+	payment := &c.History.Payments()[i]
+	was := c.tr("%s paid on %s", c.amount(payment.Amount).Text, c.dayOf(payment.At))
+	effect := newReplacement(title, was, c.amount(payment.Amount+change).Text)
+	if change > 0 {
+		effect.Aside = c.tr("this says that %s took the whole amount on that day; money that came later is a payment of its own",
+			c.payment(payment).TakenBy)
+		effect.Text += "; " + effect.Aside
+	}
+	doc.Effects = append(doc.Effects, effect)
+}
+
+// previewRefund adds the lines with which a head can judge a refund of amount.
+func (c *Case) previewRefund(doc *view.Preview, amount int64) {
+	addEffect(doc, c.tr("Fee"), c.feeStatement(), "")
+	aside := c.tr("it enters the book of fees when somebody pays it out")
+	addEffect(doc, c.tr("fee::Refund"), c.amount(amount).Text, aside)
+	if earlier := c.File.ApprovedRefund(); earlier > 0 {
+		addEffect(doc, c.tr("Earlier approval"), c.tr("%s will no longer be paid out", c.amount(earlier).Text), "")
+	}
+}
+
+// paymentsThatStay says which payments keep their day only because correction does not say that they were made at the
+// time that it states. It returns "" if there are none.
+func (c *Case) paymentsThatStay(correction *journal.Correction) string {
+	if !journal.HasEffect(correction.Event, journal.MovesReceipt|journal.MovesResult) {
+		return ""
+	}
+	ifSaid := *correction
+	ifSaid.PaidAtStated, ifSaid.PaidAtReady = journal.Yes, journal.Yes
+
+	var stays []string
+	for _, dated := range c.File.PaymentsToDate(c.Machine, c.Calendar().Zone(), &ifSaid) {
+		if row := c.File.Payment(dated.Payment); c.dayOf(row.Entered) != c.dayOf(dated.At) {
+			stays = append(stays, c.tr("the payment of %s stays on its day", c.amount(row.Amount).Text))
+		}
+	}
+	return strings.Join(stays, "; ")
+}
+
+// withPaymentNotice adds a warning to notice, which may be nil, if correction leaves a payment on its day because it
+// does not say when that was made. Pages ask, but the command line and programs cannot be asked.
+func (c *Case) withPaymentNotice(notice *string, correction *journal.Correction) *string {
+	isUnanswered := correction.PaidAtReady == "" && (correction.PaidAtStated == "" || !correction.Ready.IsZero())
+	if stays := c.paymentsThatStay(correction); isUnanswered && correction.PaidAtStated != journal.Yes && stays != "" {
+		return extendNotice(notice, i18n.Capitalise(c.tr("%s; if it was made at the stated time too, say so with paid-then", stays)))
+	}
+	return notice
 }
 
 // paymentMoves says which amounts correction would move to another day, or returns "" if there are none.
@@ -72,10 +143,8 @@ func (c *Case) paymentDetail(entry *journal.Entry) string {
 	if c.History == nil || (!isPending && !correction.NotPaid && !entry.HasEffect(journal.CancelsCase)) {
 		return ""
 	}
-	if !journal.HasEffect(correction.Event, journal.MovesReceipt) || correction.Stated.Before(c.File.Arrived) {
-		if moves := c.paymentMoves(correction); moves != "" {
-			return moves
-		}
+	if moves := c.paymentMoves(correction); moves != "" {
+		return moves
 	}
 
 	// Only the entry itself, and a request that is still pending, have a known amount.
@@ -83,7 +152,7 @@ func (c *Case) paymentDetail(entry *journal.Entry) string {
 	switch own, _ := c.History.Paid(); {
 	case amount > 0:
 	case isPending && correction.NotPaid && journal.HasEffect(correction.Event, journal.UndoesEnding):
-		amount = c.File.TotalPaid() - cmp.Or(c.File.BeforeEnding(), c.File).TotalPaid()
+		amount = c.File.PaidInTransitionsSince(c.File.EndingSeq())
 	case journal.HasEffect(correction.Event, journal.CancelsCase) && (isPending || entry.HasEffect(journal.CancelsCase)):
 		amount, isCancelled = own, correction.NotPaid
 	}

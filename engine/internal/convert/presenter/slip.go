@@ -51,7 +51,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 			slip.Limit = c.tr("%s. This limit and the date below are only the “%s”; the “%s” starts afterwards", slip.Limit, slip.DueTitle, next.Title)
 		}
 		slip.Documents = MapSlice(receipt.Documents, c.DocumentTitle)
-		slip.Fee = cmp.Or(c.Root, c).Fee()
+		slip.Fee = cmp.Or(c.Root, c).feeStatement()
 	case view.SlipSupplement:
 		due.Told = after.StepTimer.Due // the applicant's deadline, instead of the result's due date
 		slip.Documents = MapSlice(entry.Lacks, c.DocumentTitle)
@@ -241,7 +241,9 @@ func (c *Case) signerFor(head string, e *history.Entry) string {
 // for the applicant. It omits the applicant's name, contact details and fee, which have their own lines on the form. It
 // also omits fields that are internal to the office, or computed.
 func (c *Case) entered() []view.Value {
-	withOwnLine := []string{c.ApplicantField(), procedure.Address, procedure.Phone, procedure.ResultBy, procedure.FeeDue}
+	withOwnLine := []string{
+		c.ApplicantField(), procedure.Address, procedure.Phone, procedure.ResultBy, procedure.FeeDue, procedure.FeePaid,
+	}
 	return slices.DeleteFunc(c.fields(c.Values()), func(value view.Value) bool {
 		field := c.Machine.Field(value.Name)
 		isInternal := field != nil && (field.By == procedure.ByOffice || field.Computed != "")

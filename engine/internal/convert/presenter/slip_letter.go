@@ -17,6 +17,9 @@ func (c *Case) makeNotice(slip *view.Slip, e *history.Entry) {
 	slip.Values = c.fields(c.enteredDates(e))
 	slip.Reason = cmp.Or(c.noticeReason(e, true), c.lapseReason(e))
 	c.addNoticeSigner(slip, e)
+	if state := e.Machine.State(c.History.CaseAfter(e.Seq).State); state != nil && asksForFee(state) {
+		slip.Fee = c.feeStatement()
+	}
 
 	// Give the result's due date only if it has moved, because the applicant could otherwise mistake it for the day on
 	// which to come or to pay.

@@ -84,7 +84,7 @@ func (c *Case) LogbookRow() view.SlipCase {
 	if stated := c.History.StatedReceipts(); len(stated) > 0 {
 		row.Notes = append(row.Notes, c.tr("Date of receipt: %s", c.whoStated(stated[len(stated)-1].Entry)))
 	}
-	if stated := c.History.ReadyEarlier; stated != nil {
+	if stated := c.History.OnPaper; stated != nil {
 		row.Notes = append(row.Notes, c.tr("Date of the result: %s", c.whoStated(stated)))
 	}
 

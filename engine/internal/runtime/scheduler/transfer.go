@@ -204,6 +204,10 @@ func (s *successor) copyInput(file *casefile.Case) {
 		}
 	}
 
+	if file.Predecessor.Paid > 0 { // the case's own field may lack what was paid in the voided case that it replaces
+		s.cmd.Data = casefile.Upsert(s.cmd.Data, procedure.FeePaid, file.TotalPaidValue(0), casefile.NameOfFieldValue)
+	}
+
 	latest := map[string]store.PrivateValue{}
 	for _, value := range s.private {
 		latest[value.Name] = value

@@ -9,9 +9,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// setPaymentTimes adds [WorklistRow.Paid] to the summary of a case that has payments, even if the case has ended.
+// setPaymentTimes adds [WorklistRow.Paid] to the summary of a case that concerns the book of fees, even if the case has
+// ended.
 func setPaymentTimes(summary *store.Summary, h *history.History) error {
-	if len(h.Payments()) == 0 || summary.Group().IsConfidential() {
+	unsettled, isUnsettled := h.UnsettledFee()
+	if (len(h.Payments()) == 0 && !isUnsettled) || summary.Group().IsConfidential() {
 		return nil
 	}
 
@@ -21,6 +23,9 @@ func setPaymentTimes(summary *store.Summary, h *history.History) error {
 			row.Paid = append(row.Paid, at.UTC())
 		}
 	}
+	if isUnsettled {
+		row.Paid = append(row.Paid, unsettled.HandedOver.UTC())
+	}
 	slices.SortFunc(row.Paid, time.Time.Compare)
 
 	text, err := json.Marshal(row)
@@ -29,7 +34,7 @@ func setPaymentTimes(summary *store.Summary, h *history.History) error {
 }
 
 // MayHavePaymentIn reports whether a case's summary leaves it possible that the case has, or once had, a payment in
-// period.
+// period, or was then handed over with an unsettled fee.
 func MayHavePaymentIn(summary *store.Summary, period store.TimeRange) bool {
 	if summary.Edition < LowestSummaryEdition {
 		return true

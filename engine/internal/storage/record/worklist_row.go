@@ -36,8 +36,8 @@ type WorklistRow struct {
 	IsOverdue bool      `json:"overdue,omitzero"`
 	ResultDue time.Time `json:"result,omitzero"` // the applicant's due date; set only if IsOverdue
 
-	// Paid lists every time that a payment of the case has or once had, so that the book of fees need not load other
-	// cases.
+	// Paid lists every time that a payment of the case has or once had, and that of a hand-over with an unsettled fee,
+	// so that the book of fees need not load other cases.
 	Paid []time.Time `json:"paid,omitempty"`
 	// HasContact reports that the applicant gave an address or a telephone number, and has not been handed a decision,
 	// so that the list of whom to ring need not load other cases. An ended case keeps only this field and Paid.

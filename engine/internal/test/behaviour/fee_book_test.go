@@ -90,7 +90,7 @@ func (d copyDesk) enterPaperCopy(name, taker string, fee int, done, entered time
 	payment := paying("signed_on_paper", fee, entered)
 	payment.Actor = taker
 	expect(d.City, "", id, payment)
-	return id, because(engine.ReadyEarlier, "oanh", entered, engine.KeyStated, opening.Received)
+	return id, because(engine.ReadyEarlier, "oanh", entered, engine.KeyStated, opening.Received, engine.KeyPaidThen, "true")
 }
 
 func TestReissueLeavesFeeOnItsDayAndAsksOnlyForMore(t *testing.T) {

@@ -246,7 +246,7 @@ func auditedFees(c *City) (rows []string) {
 }
 
 // The clerk types 40 pages instead of 4, so the fee is 42,000 instead of 6,000.
-func TestAuditDoesNotListFeeThatFollowsItsCorrectedInput(t *testing.T) {
+func TestFeeFollowsItsCorrectedInputInAnyOrderAndIsListedOnce(t *testing.T) {
 	for name, tt := range map[string]struct {
 		paid        string
 		corrections []string
@@ -255,7 +255,6 @@ func TestAuditDoesNotListFeeThatFollowsItsCorrectedInput(t *testing.T) {
 		"pages, then payment":       {"42000", []string{"pages=4", "fee_paid=6000"}},
 		"payment, then pages":       {"42000", []string{"fee_paid=6000", "pages=4"}},
 		"the right amount was paid": {"6000", []string{"pages=4"}},
-		"the fee is typed as well":  {"42000", []string{"pages=4", "fee_due=6000", "fee_paid=6000"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := openWithFormulas(formulaCity(t), "pages=40 copies=1")
@@ -273,33 +272,29 @@ func TestAuditDoesNotListFeeThatFollowsItsCorrectedInput(t *testing.T) {
 			f.do("chi", "sign", "")
 
 			f.want("fee_due=6000")
-			if rows := auditedFees(f.City); len(rows) > 0 {
-				t.Errorf("the audit lists %q", rows)
+			want := []string{"a correction lowered the fee from 42,000 VND to 6,000 VND after a paper had shown it"}
+			if rows := auditedFees(f.City); !slices.Equal(rows, want) {
+				t.Errorf("the audit lists %q, want %q", rows, want)
 			}
 		})
 	}
 }
 
-func TestCorrectionAfterPaymentKeepsFeeAndShowsDifference(t *testing.T) {
+func TestCorrectedInputRaisesPaidFeeButNotReplacedFee(t *testing.T) {
 	f := openWithFormulas(formulaCity(t), "pages=5 copies=3")
 	f.do("binh", "pay", "fee_paid=21000")
+	f.wantPreview("copies=4", "Fee: 21,000 VND → 28,000 VND")
 
-	const difference = "the fee stays 21,000 VND, but by the corrected values it would be 28,000 VND, which is 7,000 VND more"
+	f.do("binh", "count", "fee_due=20000 reason=Discount")
+	const difference = "the fee stays 20,000 VND, but by the corrected values it would be 28,000 VND, which is 8,000 VND more"
 	f.wantPreview("copies=4", difference)
 	f.do("binh", engine.Correct, "copies=4 reason=Typo")
-	f.do("binh", "pass", "")
-	f.want("copies=4 fee_due=21000")
+	f.want("copies=4 fee_due=20000")
 
 	shown, err := f.AsOfficer("ward", "binh").Case(t.Context(), f.id)
 	Must(t, err)
 	if text, _ := json.Marshal(shown.History); !strings.Contains(string(text), difference) {
 		t.Errorf("the history does not show the difference: %s", text)
-	}
-
-	for _, tt := range []struct{ paid, want string }{{"25000", "21000"}, {"28000", "28000"}} {
-		f.do("binh", engine.Correct, "reason=Typo fee_paid="+tt.paid)
-		f.do("dung", engine.Confirm, "")
-		f.want("fee_due=" + tt.want)
 	}
 }
 

@@ -36,9 +36,9 @@ type archive struct {
 	search string // the id of a case
 }
 
-// chargedSearch returns a search that was opened on Monday 11 January, and charged £15 on Tuesday at 10:00. edits are
-// pairs of an old and a new text in the procedure.
-func chargedSearch(t *testing.T, edits ...string) archive {
+// openedSearch returns a search that was opened on Monday 11 January. edits are pairs of an old and a new text in the
+// procedure.
+func openedSearch(t *testing.T, edits ...string) archive {
 	ctx := t.Context()
 	c := OpenCity(t, engine.Config{
 		Store:     memory.New(memory.Config{Virtual: true}),
@@ -55,12 +55,16 @@ func chargedSearch(t *testing.T, edits ...string) archive {
 	filing := engine.Command{Actor: engine.ActorApplicant, Input: map[string]any{"subject": "The mill"}}
 	opened, err := c.OpenCase(ctx, engine.Opening{Procedure: "archive-search", Command: filing})
 	Must(t, err)
-
-	Must(t, c.Advance(ctx, inJanuary(12, 10)))
-	charge := map[string]any{"fee_due": 15, engine.KeyReason: "Pay at the till"}
-	_, err = c.Do(ctx, opened.Case, engine.Command{Event: "charge", Actor: "ada", Input: charge})
-	Must(t, err)
 	return archive{c, opened.Case}
+}
+
+// chargedSearch is like [openedSearch], but the search was also charged £15 on Tuesday at 10:00.
+func chargedSearch(t *testing.T, edits ...string) archive {
+	a := openedSearch(t, edits...)
+	Must(t, a.Advance(t.Context(), inJanuary(12, 10)))
+	charge := map[string]any{"fee_due": 15, engine.KeyReason: "Pay at the till"}
+	expect(a.City, "", a.search, engine.Command{Event: "charge", Actor: "ada", Input: charge})
+	return a
 }
 
 // program returns the client of a service that has one task.

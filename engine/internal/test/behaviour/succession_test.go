@@ -1,7 +1,6 @@
 package behaviour
 
 import (
-	"cmp"
 	"context"
 	"reflect"
 	"slices"
@@ -158,7 +157,7 @@ func TestOnlyFirstReplacementOfVoidedCaseInheritsApplicationReference(t *testing
 	}
 }
 
-func TestTransferIsRefusedIfFeeWasRecordedAfterCaseWasOpened(t *testing.T) {
+func TestTransferIsRefusedOnlyIfPaymentStepWasPassedWithoutAnAmount(t *testing.T) {
 	withFees := strings.NewReplacer(
 		"data:\n", "data:\n  fee_due: {type: money, title: Due}\n  fee_paid: {type: money, title: Paid}\n",
 		`"plan?"`, `"plan?", "fee_due?", "fee_paid?"`,
@@ -176,21 +175,21 @@ func TestTransferIsRefusedIfFeeWasRecordedAfterCaseWasOpened(t *testing.T) {
 	).Replace(boothProcedure)
 
 	for name, test := range map[string]struct {
-		event string
-		input map[string]any
-		want  string
+		input  map[string]any
+		events []string
+		want   string
 	}{
-		"only at the opening": {},
-		"waived":              {input: map[string]any{"fee_due": 0}},
-		"charged":             {input: map[string]any{"fee_due": 20}, want: "final"},
-		"paid":                {input: map[string]any{"fee_paid": 20}, want: "final"},
-		"without an amount":   {event: "bill", want: "final"},
+		"charged":           {input: map[string]any{"fee_due": 20}},
+		"asked to pay":      {events: []string{"bill"}},
+		"paid":              {input: map[string]any{"fee_paid": 20}, events: []string{"bill", "paid"}},
+		"without an amount": {events: []string{"bill", "paid"}, want: "final"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			k := newBooths(t, withFees)
-			opening := vendor.booth()
-			opening.Input["fee_paid"] = 10
-			moved := k.do(k.open("east", opening, ""), cmp.Or(test.event, "add"), test.input)
+			moved := k.do(k.open("east", vendor.booth(), ""), "add", test.input)
+			for _, event := range test.events {
+				moved = k.do(moved, event, nil)
+			}
 
 			err := kiosks{City: k.City}.do("east", moved.Case, engine.Transfer, toDistrict("west"))
 			if test.want == "" {

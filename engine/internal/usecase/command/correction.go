@@ -96,6 +96,13 @@ func (x executor) loadCorrectionInputs(ctx context.Context, sub *submission, cur
 		}
 	}
 
+	if current.Voided && !current.IsDuplicate() && current.Refundable() > 0 {
+		sub.hasPassedOnFee, err = x.HasPassedOnFee(ctx, sub.key)
+		if err != nil {
+			return err
+		}
+	}
+
 	switch {
 	case current.Pending != nil && current.Pending.DuplicateOf != "":
 		return x.recheckOriginal(ctx, sub, current)

@@ -40,8 +40,8 @@ func (x executor) prepareBuiltin(ctx context.Context, sub *submission) error {
 	switch event := sub.cmd.Event; {
 	case event == eventExtend:
 		return x.prepareExtension(ctx, sub)
-	case journal.IsAnswerToRequest(event),
-		journal.HasEffect(event, journal.OpensAgain|journal.MovesReceipt|journal.MovesResult):
+	case journal.IsAnswerToRequest(event), event == journal.EventPayOut,
+		journal.HasEffect(event, journal.OpensAgain|journal.MovesReceipt|journal.MovesResult|journal.ApprovesRefund):
 		return x.prepareCorrection(ctx, sub)
 	case journal.HasEffect(event, journal.CancelsCase):
 		if err := x.findOriginal(ctx, sub); err != nil {

@@ -37,16 +37,23 @@ type inputConverter struct {
 // add converts one input value and stores it in c.out. The key determines whether the value is a built-in parameter, a
 // field of the procedure, or a document.
 func (c *inputConverter) add(key string, value input.Value) error {
-	// In two kinds of command, a built-in parameter takes precedence over a field or document of the same name:
+	// In three kinds of command, a built-in parameter takes precedence over a field or document of the same name:
 	//
 	//   - a ruling, in which a unit head decides who is responsible for a delay
 	//   - a command that makes, extends or recalls a request to another office
+	//   - a payment, or a request for a refund
 	isOfRuling := c.out.Ruling != nil && isRulingValue(key)
 	isOfRequest := journal.ManagesRequest(c.cmd.Event) && (key == casefile.RequestName || key == casefile.RequestDue)
+
+	takesSum := c.cmd.Event == journal.EventPay || journal.HasEffect(c.cmd.Event, journal.ApprovesRefund)
 
 	switch {
 	case isOfRuling || isOfRequest:
 		c.addBuiltin(key, value)
+	case key == casefile.AmountName && takesSum:
+		c.addSum(value)
+	case key == casefile.ReferenceName && c.cmd.Event == journal.EventPay:
+		return c.addValue(procedure.NeedReason, value)
 	case key == journal.DistrictName && c.cmd.Event == journal.EventTransfer:
 		c.out.District = strings.TrimSpace(value.Text())
 		c.addFieldErrorOf(key, cmp.Or(value.FieldError(false), c.districtFieldErrors[key]))
@@ -81,6 +88,7 @@ func (c *inputConverter) addFieldErrorOf(key string, fieldErr i18n.Text) {
 // isBuiltinKey reports whether an input key is reserved by the engine, and so means the same in every procedure.
 func isBuiltinKey(key string) bool {
 	return procedure.IsReservedKey(key) || key == casefile.NotPaidName ||
+		key == casefile.PaymentName || key == casefile.PaidThenName ||
 		strings.HasPrefix(key, casefile.ExtendPrefix) || strings.HasPrefix(key, casefile.UnitPrefix)
 }
 
@@ -108,6 +116,10 @@ func (c *inputConverter) takes(key string) bool {
 		return event == "" || journal.HasEffect(event, journal.CancelsCase)
 	case key == casefile.NotPaidName:
 		return event == "" || journal.HasEffect(event, journal.MayUndoPayment)
+	case key == casefile.PaymentName:
+		return event == "" || journal.HasEffect(event, journal.ReplacesValues)
+	case key == casefile.PaidThenName:
+		return event == "" || journal.HasEffect(event, journal.MovesReceipt|journal.MovesResult)
 	case key == casefile.OfficerName:
 		return isTransition ||
 			isAnyOf(journal.EventAssign, journal.EventAsk, journal.EventAdmit, journal.EventExclude, journal.EventLift)
@@ -147,20 +159,15 @@ func (c *inputConverter) addBuiltin(key string, value input.Value) {
 	case key == casefile.OfficerName:
 		c.out.Officer = text
 	case key == casefile.AnswerName:
-		answer, err := strconv.ParseInt(value.TextAs(procedure.Integer), 10, 64)
-		if err != nil {
-			c.addFieldErrorOf(key, i18n.T("enter the number of an entry in the case's history"))
-			return
-		}
-		c.out.Answer = answer
+		c.out.Answer = c.entryNumberOf(key, value)
+	case key == casefile.PaymentName:
+		c.out.Payment = c.entryNumberOf(key, value)
 	case key == casefile.StatedName:
 		c.addFieldErrorOf(key, c.addStated(text))
 	case key == casefile.NotPaidName:
-		answer := value.TextAs(procedure.Boolean)
-		c.out.NotPaid = answer == "true"
-		if !c.out.NotPaid && answer != "false" {
-			c.addFieldErrorOf(key, i18n.T("enter true or false"))
-		}
+		c.out.NotPaid = c.replyOf(key, value) == journal.Yes
+	case key == casefile.PaidThenName:
+		c.out.PaidThen = c.replyOf(key, value)
 	case key == casefile.RequestName:
 		c.out.Request.Name = strings.TrimSpace(text)
 	case key == casefile.RequestDue:
@@ -171,6 +178,40 @@ func (c *inputConverter) addBuiltin(key string, value input.Value) {
 		}
 		c.out.Request.Due = due
 	}
+}
+
+// entryNumberOf parses value as the sequence number of an entry. It records a field error for key if that fails.
+func (c *inputConverter) entryNumberOf(key string, value input.Value) int64 {
+	seq, err := strconv.ParseInt(value.TextAs(procedure.Integer), 10, 64)
+	if err != nil {
+		c.addFieldErrorOf(key, i18n.T("enter the number of an entry in the case's history"))
+		return 0
+	}
+	return seq
+}
+
+// replyOf parses value as true or false. It records a field error for key if that fails.
+func (c *inputConverter) replyOf(key string, value input.Value) journal.Reply {
+	switch value.TextAs(procedure.Boolean) {
+	case "true":
+		return journal.Yes
+	case "false":
+		return journal.No
+	}
+	c.addFieldErrorOf(key, i18n.T("enter true or false"))
+	return ""
+}
+
+// addSum parses value as the amount of a payment or a refund, and stores it in c.out.Sum.
+func (c *inputConverter) addSum(value input.Value) {
+	field := &procedure.Field{Name: casefile.AmountName, Type: procedure.Money}
+	in := c.valueOfField(field, value)
+	sum, isValid := field.Parse(in.Text)
+	if !isValid || in.IsUnreadable || !value.FieldError(false).IsZero() || sum.Int <= 0 {
+		c.addFieldErrorOf(field.Name, i18n.T("enter a whole amount of money above zero"))
+		return
+	}
+	c.out.Sum = sum.Int
 }
 
 // addRemovals adds an input to c.out for each field that Command.Clear names.

@@ -159,7 +159,7 @@ func (x executor) optionsResponse(
 
 // addOpeningPreview adds to doc a preview of opening the given case, which has no journal entries yet. Normally it sets
 // doc.ResultDue to the due date that the case would get. If the opening is backdated (Opening.Received), it previews
-// the effects of the backdating instead. It sets doc.FeeDue in both situations.
+// the effects of the backdating instead. It sets doc.FeeDue and doc.TakesPayment in both situations.
 func (x executor) addOpeningPreview(
 	ctx context.Context, sub *submission, empty *presenter.Case, doc *view.Options,
 ) error {
@@ -169,6 +169,7 @@ func (x executor) addOpeningPreview(
 	}
 	now := directory.AfterLastRecord(empty.ConfigLog, sub.now)
 	doc.FeeDue = empty.FeeOfOpening(*opening, now)
+	doc.TakesPayment = decider.MayTakePayment(empty.Machine, empty.ConfigLog.Timeline, empty.File, opening, now)
 
 	if sub.opening.Received != "" {
 		option := &doc.Options[0]

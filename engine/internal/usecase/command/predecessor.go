@@ -154,7 +154,7 @@ func (x executor) checkFeeIsUnclaimed(ctx context.Context, sub *submission, void
 	if sub.newCase.Predecessor.Paid == 0 {
 		return nil
 	}
-	isReplaced, err := x.IsFollowed(ctx, record.CaseKey(voided.District, voided.ID))
+	isReplaced, err := x.HasPassedOnFee(ctx, record.CaseKey(voided.District, voided.ID))
 	if err != nil || !isReplaced {
 		return err
 	}

@@ -105,7 +105,9 @@ type submission struct {
 	isAfterOriginal bool
 	// hasPaidMore is true if such a case records more money than original, the case that it duplicates.
 	hasPaidMore bool
-	original    *presenter.Case
+	// hasPassedOnFee is true if the case was voided, and a replacement counts its fee as paid.
+	hasPassedOnFee bool
+	original       *presenter.Case
 	// inheritedApplicant is the applicant's ID from the voided case that the new case replaces, or "".
 	inheritedApplicant string
 	// isInTransit is true if the case was transferred but has not arrived yet, so that nothing may be erased.
@@ -356,6 +358,7 @@ func (s *submission) prepare(
 		HasOtherApplicant: s.hasOtherApplicant,
 		IsAfterOriginal:   s.isAfterOriginal,
 		HasPaidMore:       s.hasPaidMore,
+		HasPassedOnFee:    s.hasPassedOnFee,
 		Recipient:         s.recipient,
 		Personal:          s.personal,
 		IsInTransit:       s.isInTransit,

@@ -24,7 +24,8 @@ import (
 // Entry is the journal entry that issued the form, or 0 for the latest. Event and Input ask for a draft instead.
 //
 // The other fields apply only to the logbook, which lists the cases received in a period. From is the period's first
-// day, and Until is the day after its last. After and Limit select a page. OnlyFees omits the cases.
+// day, and Until is the day after its last. After and Limit select a page. OnlyFees omits the cases, and
+// TakenBy narrows the book of fees to one officer.
 //
 // The fields must match those of engine.SlipQuery, which is converted to this type.
 type SlipQuery struct {
@@ -37,6 +38,7 @@ type SlipQuery struct {
 	After       string
 	Limit       int
 	OnlyFees    bool
+	TakenBy     string
 }
 
 // Slip fills in a printed form, such as the applicant's receipt for a case, or a page of the district's register of
@@ -190,6 +192,23 @@ func (c reader) useLanguageOfForms(ctx context.Context, district string) error {
 	return nil
 }
 
+// feeBook fills in book with the cases of the named district. It names a payer only if the caller may read that name.
+func (c reader) feeBook(ctx context.Context, district string, book *presenter.FeeBook) (*view.FeeBook, error) {
+	err := c.List.EachPaid(ctx, district, store.TimeRange(book.Days), func(page []listing.Item) error {
+		if err := c.completePage(ctx, &view.Query{Applicants: true}, page); err != nil {
+			return err
+		}
+		for _, item := range page {
+			book.Add(item.Case, item.View.Applicant)
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return book.View(), nil
+}
+
 // logbookSlip fills in one page of a district's printed register of applications. The register lists the cases that
 // were received on or after query.From and before query.Until. The first page also has that period's book of fees.
 func logbookSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (slip view.Slip, err error) {
@@ -213,11 +232,9 @@ func logbookSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (s
 
 	slip = district.LogbookSlip(query.From, query.Until-1)
 	if query.After == "" {
-		book := district.FeeBook(query.From, query.Until-1)
-		if err := call.List.EachPaid(ctx, name, store.TimeRange(book.Days), book.Add); err != nil {
+		if slip.Fees, err = call.feeBook(ctx, name, district.FeeBook(query.From, query.Until-1, query.TakenBy)); err != nil {
 			return slip, err
 		}
-		slip.Fees = book.View()
 	}
 	if query.OnlyFees {
 		slip.Damaged, _ = call.DamagedCases() // see below
