@@ -69,8 +69,8 @@ func printLink(req *ui.Request, number string, paper *view.CasePaper) ui.Documen
 func papersAfter(req *ui.Request, c *view.CaseDetail, entry *view.Entry) (links []ui.DocumentLink) {
 	isPromise := func(change view.TimerChange) bool { return change.Kind == string(sla.Promise) }
 	isNeededAgain := map[view.SlipKind]bool{
-		// A correction may change what the receipt says. A case that the desk ended at once has not had it printed.
-		view.SlipReceipt: entry.Kind.Effects()&journal.ReplacesValues != 0 || req.R.URL.Query().Has(atCounterParam),
+		// A correction or a payment may change what the receipt says. A case that the desk ended at once has not had it printed.
+		view.SlipReceipt: entry.Kind.Effects()&journal.ReplacesValues != 0 || entry.Amount != 0 || req.R.URL.Query().Has(atCounterParam),
 		view.SlipApology: slices.ContainsFunc(entry.TimerChanges, isPromise),
 		view.SlipRefusal: entry.Outcome != "" && c.HandedOver != nil && c.ResultSummary.IsRefusal,
 	}

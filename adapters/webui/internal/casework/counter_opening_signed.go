@@ -1,6 +1,7 @@
 package casework
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"net/url"
@@ -12,11 +13,8 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/procedure"
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // This file lets one form both open and end a case whose result was signed on paper while the applicant waited, such as
@@ -25,13 +23,9 @@ import (
 // signaturePrefix distinguishes the HTML inputs of the second command from those of the opening.
 const signaturePrefix = "signature."
 
-// readyAtReceiptBox names the check box with which a clerk says that the result was signed and handed over at the
-// stated time of receipt, as during a power cut. The form then also asks a head to confirm that time for the result.
+// readyAtReceiptBox names the check box with which a clerk says that the result was signed, paid for and handed over at
+// the stated time of receipt, as during a power cut. The form then also asks a head to confirm that time for the result.
 const readyAtReceiptBox = "ready_at_receipt"
-
-// onTimeAnywayParam is the URL parameter that makes doneBanner say that [readyAtReceiptBox] had no effect, because the
-// case is on time without it, as after a power cut earlier on the same day.
-const onTimeAnywayParam = "on-time-anyway"
 
 // signatureTransition returns the transition with which the desk records who signed the result of a new case, or nil if
 // the procedure's first step has none.
@@ -51,8 +45,8 @@ func signatureTransition(m *procedure.Machine) *procedure.Transition {
 // signatureFields returns the inputs that an application form offers for [signatureTransition], with the values that
 // the user has posted. The transition's other inputs are rarely needed, and are left to the case's page.
 //
-// Once a signature is posted, the input for the payment has a question unless it equals feeDue; see [view.Options].
-func signatureFields(req *ui.Request, m *procedure.Machine, feeDue string) (fields []forms.Field) {
+// They include the fee only if takesPayment is false, because the form otherwise has [feeFields].
+func signatureFields(req *ui.Request, m *procedure.Machine, takesPayment bool) (fields []forms.Field) {
 	transition := signatureTransition(m)
 	if transition == nil {
 		return nil
@@ -60,7 +54,7 @@ func signatureFields(req *ui.Request, m *procedure.Machine, feeDue string) (fiel
 
 	for _, name := range []string{procedure.SignedBy, procedure.FeePaid, procedure.ResultNumber} {
 		declared := m.Field(name)
-		if declared == nil || !procedure.HasNeed(transition.Needs, name) {
+		if declared == nil || !procedure.HasNeed(transition.Needs, name) || (name == procedure.FeePaid && takesPayment) {
 			continue
 		}
 
@@ -72,9 +66,6 @@ func signatureFields(req *ui.Request, m *procedure.Machine, feeDue string) (fiel
 		if declared.Type == procedure.Money {
 			field.Name = signaturePrefix + forms.NumberPrefix + name
 			field.Input = "number"
-		}
-		if name == procedure.FeePaid {
-			field.Question = askAboutPayment(req, feeDue)
 		}
 		field.Given = req.R.PostForm[field.Name]
 		if problem := signatureProblem(declared, req.R.PostForm.Get(field.Name), req.Lang); !problem.IsZero() {
@@ -91,20 +82,6 @@ func signatureFields(req *ui.Request, m *procedure.Machine, feeDue string) (fiel
 		fields = append(fields, reason)
 	}
 	return fields
-}
-
-// askAboutPayment returns a question if the posted form has a signature, and records another payment than feeDue, or
-// none. Otherwise it returns nil.
-func askAboutPayment(req *ui.Request, feeDue string) *forms.Question {
-	signature := signatureOf(req.R.PostForm)
-	if len(signature) == 0 {
-		return nil
-	}
-
-	name := forms.NumberPrefix + procedure.FeePaid
-	given := maps.Clone(req.R.PostForm)
-	given.Set(name, signature.Get(name))
-	return forms.AskAboutFee(req, &view.FormField{Name: procedure.FeePaid, FeeDue: feeDue}, given)
 }
 
 // signatureProblem returns why the engine would refuse typed as the value of declared, or the zero Text. The engine
@@ -143,7 +120,7 @@ func signatureOf(posted url.Values) url.Values {
 var errSignature = errors.New("the signature cannot be recorded")
 
 // checkSignature returns an error if opening the case would lose what the clerk entered about its signature, or
-// would leave the case open because a value is invalid, or if the payment is in doubt. name is the case's procedure.
+// would leave the case open because a value is invalid. name is the case's procedure.
 func checkSignature(req *ui.Request, name string, signature url.Values) error {
 	form := req.R.PostForm
 	isReadyAtReceipt := form.Has(readyAtReceiptBox)
@@ -165,12 +142,9 @@ func checkSignature(req *ui.Request, name string, signature url.Values) error {
 		return err
 	}
 	opening, _ := openingForm(req, name, form) // opening the case will report any error
-	for _, field := range signatureFields(req, doc.Machine, ui.Deref(opening).FeeDue) {
+	for _, field := range signatureFields(req, doc.Machine, ui.Deref(opening).TakesPayment) {
 		if field.Problem != "" {
 			return ui.BadRequest(errSignature, "no case was opened: %s", strings.TrimSuffix(field.Problem, "."))
-		}
-		if field.Question != nil && !field.Question.IsAnswered {
-			return forms.ErrUnanswered
 		}
 	}
 	return nil
@@ -196,6 +170,13 @@ func recordSignature(req *ui.Request, opened engine.Result, signature url.Values
 	// Derive the command ID from the case, so that a form that is sent twice makes the transition only once.
 	cmd := engine.Command{ID: opened.Case + "/" + transition.Event, Event: transition.Event}
 	forms.ReadFields(&cmd, signature)
+	if cmd.Input[procedure.FeePaid] == nil && slices.Contains(transition.Needs, procedure.Need{Name: procedure.FeePaid}) {
+		detail, err := req.Client.Case(req.Ctx(), opened.Case) // the form's payment is recorded already
+		if err != nil {
+			return err
+		}
+		cmd.Input[procedure.FeePaid] = cmp.Or(detail.Values.Text(procedure.FeePaid), "0")
+	}
 	ended, err := req.Client.Do(req.Ctx(), opened.Case, cmd)
 	if forms.IsRefusal(err) {
 		req.R.PostForm = url.Values{
@@ -211,29 +192,26 @@ func recordSignature(req *ui.Request, opened engine.Result, signature url.Values
 	done := url.Values{"done": {ended.Number}, "seq": {strconv.FormatInt(ended.Seq, 10)}, atCounterParam: {"1"}}
 	if req.R.PostForm.Has(readyAtReceiptBox) {
 		err := requestReadyAtReceipt(req, ended.Case)
-		refused, isRefused := errors.AsType[*errs.RefusedError](err)
-		switch {
-		// The result has only just been entered, so the one final refusal is that there is nothing to correct.
-		case isRefused && refused.Detail.Code == casefile.CodeFinal:
-			done.Set(onTimeAnywayParam, "1")
-		case forms.IsRefusal(err):
+		if forms.IsRefusal(err) {
 			return renderRefusedReady(req, ended.Case, err)
-		case err != nil:
+		}
+		if err != nil {
 			return err
 		}
 	}
 	return req.Redirect(ui.BuildURL("/reception", done))
 }
 
-// requestReadyAtReceipt asks a head to confirm that the result of the case with the given ID was ready at the posted
-// time of receipt.
+// requestReadyAtReceipt asks a head to confirm that the result of the case with the given ID was ready, paid for and
+// handed over at the posted time of receipt.
 func requestReadyAtReceipt(req *ui.Request, id string) error {
 	_, err := req.Client.Do(req.Ctx(), id, engine.Command{
 		ID:    id + "/" + engine.ReadyEarlier,
 		Event: engine.ReadyEarlier,
 		Input: map[string]any{
-			engine.KeyStated: req.R.PostForm.Get("received"),
-			engine.KeyReason: strings.TrimSpace(req.R.PostForm.Get(forms.ValuePrefix + engine.KeyReason)),
+			engine.KeyPaidThen: true,
+			engine.KeyStated:   req.R.PostForm.Get("received"),
+			engine.KeyReason:   strings.TrimSpace(req.R.PostForm.Get(forms.ValuePrefix + engine.KeyReason)),
 		},
 	})
 	return err

@@ -25,13 +25,18 @@ type logbookPage struct {
 	MonthURL, NextURL string
 	// OtherURL leads from the logbook to the book of fees alone, and back.
 	OtherURL, DownloadURL string
+	// TakenBy is the ID of the officer to whom the book of fees is narrowed, or "". Takers link to the book of each
+	// officer who handled money in the period. A narrowed book links back to the whole instead.
+	TakenBy string
+	Takers  []ui.DocumentLink
 }
 
 // logbookPageSize is the number of cases on a page of the logbook.
 const logbookPageSize = 200
 
 // ShowLogbook serves one page of the printable logbook of the district's cases. The first page also has the book of
-// fees, which the URL parameter "only=fees" shows alone. See parsePeriod for the other parameters.
+// fees, which the URL parameter "only=fees" shows alone. The parameter "by" narrows that book to one officer.
+// See parsePeriod for the other parameters.
 func ShowLogbook(req *ui.Request) error {
 	query := req.R.URL.Query()
 	from, until, err := parsePeriod(req, query)
@@ -45,6 +50,9 @@ func ShowLogbook(req *ui.Request) error {
 		Sheet:  slip.Sheet{First: max(first, 1), OnlyFees: query.Get("only") == "fees"},
 		From:   from.String(),
 	}
+	if page.OnlyFees {
+		page.TakenBy = query.Get("by")
+	}
 	page.Slip, err = req.Client.Slip(req.Ctx(), engine.SlipQuery{
 		Kind:     view.SlipLogbook,
 		From:     from,
@@ -52,6 +60,7 @@ func ShowLogbook(req *ui.Request) error {
 		After:    query.Get("after"),
 		Limit:    logbookPageSize,
 		OnlyFees: page.OnlyFees,
+		TakenBy:  page.TakenBy,
 	})
 	if err != nil {
 		return err
@@ -63,9 +72,14 @@ func ShowLogbook(req *ui.Request) error {
 		page.To = (until - 1).String()
 		period.Set("to", page.To)
 	}
-	page.DownloadURL = ui.BuildURL("/fees.xlsx", period)
 	page.OtherURL = ui.BuildURL("/register", period)
-	only := "&only=fees"
+	page.linkTakers(req, page.OtherURL+"&only=fees")
+	by := ""
+	if page.TakenBy != "" {
+		by = "&by=" + url.QueryEscape(page.TakenBy)
+	}
+	page.DownloadURL = ui.BuildURL("/fees.xlsx", period) + by
+	only := "&only=fees" + by
 	if !page.OnlyFees {
 		page.OtherURL += only
 		only = ""
@@ -84,14 +98,27 @@ func ShowLogbook(req *ui.Request) error {
 	return req.Render(http.StatusOK, "casework/logbook.html", page)
 }
 
-// DownloadFees responds with the book of fees as an Excel file. It takes the same period as [ShowLogbook].
+// linkTakers sets p.Takers. bookURL is the address of the whole book of fees.
+func (p *logbookPage) linkTakers(req *ui.Request, bookURL string) {
+	if p.TakenBy != "" {
+		p.Takers = []ui.DocumentLink{{Title: req.Tr("fee::All clerks"), URL: bookURL}}
+		return
+	}
+	for _, taker := range ui.Deref(p.Slip.Fees).ByTaker {
+		if taker.Officer != "" {
+			p.Takers = append(p.Takers, ui.DocumentLink{Title: taker.Title, URL: bookURL + "&by=" + url.QueryEscape(taker.Officer)})
+		}
+	}
+}
+
+// DownloadFees responds with the book of fees as an Excel file. It takes the same period and officer as [ShowLogbook].
 func DownloadFees(req *ui.Request) error {
 	from, until, err := parsePeriod(req, req.R.URL.Query())
 	if err != nil {
 		return err
 	}
 	logbook, err := req.Client.Slip(req.Ctx(), engine.SlipQuery{
-		Kind: view.SlipLogbook, From: from, Until: until, OnlyFees: true,
+		Kind: view.SlipLogbook, From: from, Until: until, OnlyFees: true, TakenBy: req.R.URL.Query().Get("by"),
 	})
 	if err != nil {
 		return err

@@ -97,7 +97,7 @@ func TestDailyLogbookShowsCaseNumberAndAmountOfFeePaidForOlderCase(t *testing.T)
 	number := act.finishCopy("desk")
 	act.check(act.Advance(t.Context(), time.Date(2026, 12, 2, 2, 0, 0, 0, time.UTC)))
 	act.press("em", act.get("em", "/reception"), number, "give_result", url.Values{"number.fee_paid": {"4000"}})
-	act.expect(act.get("em", "/register"), http.StatusOK, "<td>02/12/2026</td><td>"+number+"</td>", "<b>4.000 đồng</b>")
+	act.expect(act.get("em", "/register"), http.StatusOK, "<td>02/12/2026 09:00</td><td>"+number+"</td>", "<b>4.000 đồng</b>")
 }
 
 func TestReceptionPageWarnsOfOnlineDeliveryWhenServerHasNoPublicAddress(t *testing.T) {

@@ -57,7 +57,7 @@ func TestCounterQuestionsShortPaymentBeforeItOpensCaseAndLogbookNotesIt(t *testi
 			act.expect(act.post("em", "/reception", form), http.StatusUnprocessableEntity,
 				"Phí phải nộp là 21.000 đồng, nhưng số đã thu đang ghi là 0 đồng", `name="sure.fee_paid"`, `value="Khách a"`)
 
-			form.Set("signature.number.fee_paid", "20.000")
+			form.Set("payment.fee_paid", "20.000")
 			form.Set("sure.fee_paid", "0")
 			act.expect(act.post("em", "/reception", form), http.StatusUnprocessableEntity, "đang ghi là 20.000 đồng")
 			list, err := act.in("phuong-hoan-kiem").Cases(t.Context(), view.Query{})
@@ -75,15 +75,15 @@ func TestCounterQuestionsShortPaymentBeforeItOpensCaseAndLogbookNotesIt(t *testi
 
 func TestCounterHandsOverAtOnceIfTheWholeFeeIsPaid(t *testing.T) {
 	act := newEmptyWard(t)
-	form := signedCopyForm("a", "value.signed_by", "Nguyễn Đức Anh", "number.fee_paid", "21.000")
+	form := paidCopyForm("a", "21.000")
 	form.Set("number.pages", "19")
 	act.expect(act.post("em", "/reception", form), http.StatusSeeOther)
 	act.expect(act.get("em", "/register"), http.StatusOK, "Đã thu 21.000 đồng ngày 01/12/2026")
 }
 
-func TestLogbookShowsShortfallOfCorrectedPagesOnceTheFeeIsCorrectedToo(t *testing.T) {
+func TestLogbookShowsShortfallOfCorrectedPages(t *testing.T) {
 	act := newEmptyWard(t)
-	form := signedCopyForm("a", "value.signed_by", "Nguyễn Đức Anh", "number.fee_paid", "4.000")
+	form := paidCopyForm("a", "4.000")
 	form.Set("number.pages", "2")
 	act.expect(act.post("em", "/reception", form), http.StatusSeeOther)
 	list, err := act.in("phuong-hoan-kiem").Cases(t.Context(), view.Query{})
@@ -95,10 +95,6 @@ func TestLogbookShowsShortfallOfCorrectedPagesOnceTheFeeIsCorrectedToo(t *testin
 	}
 
 	correct("pages", 5)
-	act.expect(act.get("em", "/cases/"+number), http.StatusOK, "phí vẫn là 4.000 đồng", "(tăng 3.000 đồng)")
-	act.expectNone(act.get("em", "/register"), "chưa ghi là đã thu")
-
-	correct("fee_due", 7000)
 	act.expect(act.get("em", "/register"), http.StatusOK, "Còn 3.000 đồng phí phải nộp chưa ghi là đã thu")
 }
 

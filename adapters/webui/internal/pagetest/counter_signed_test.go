@@ -69,6 +69,13 @@ func signedCopyForm(id string, signature ...string) url.Values {
 	return form
 }
 
+// paidCopyForm is the counter's form for a certified copy that is signed and paid for at once.
+func paidCopyForm(id, fee string) url.Values {
+	form := signedCopyForm(id, "value.signed_by", "Nguyễn Đức Anh")
+	form.Set("payment.fee_paid", fee)
+	return form
+}
+
 func TestCounterLosesNoInputIfSignatureCannotBeRecorded(t *testing.T) {
 	act := newEmptyWard(t)
 	count := func(q view.Query) int {
@@ -77,10 +84,12 @@ func TestCounterLosesNoInputIfSignatureCannotBeRecorded(t *testing.T) {
 		return len(list.Cases)
 	}
 
-	page := act.post("em", "/reception", signedCopyForm("a", "number.fee_paid", "4.000"))
+	unsigned := signedCopyForm("a", "value.result_number", "4/SCT")
+	unsigned.Set("payment.fee_paid", "4.000")
+	page := act.post("em", "/reception", unsigned)
 	act.expect(page, http.StatusUnprocessableEntity, "người đã ký", `value="4.000"`, `value="Khách a"`)
 	if n := count(view.Query{}); n != 0 {
-		t.Errorf("a fee without a signer opened %d cases", n)
+		t.Errorf("a number without a signer opened %d cases", n)
 	}
 
 	signature := []string{"value.signed_by", "Trần Xuân Bách", "value.result_number", "7/SCT"}

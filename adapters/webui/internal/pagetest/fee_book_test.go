@@ -57,8 +57,8 @@ func TestLogbookDatesEachFeeAndTotalsOnlyThePaymentsListedWithIt(t *testing.T) {
 		"Đã thu 100.000 đồng ngày 07/12/2026", "Không có khoản thu nào", "<b>0 đồng</b>")
 	for _, period := range []string{"on=2026-12-07", "on=2026-12", "on=2026-10&to=2026-12&only=fees"} {
 		act.expect(act.get("em", "/register?"+period), http.StatusOK,
-			"<td>07/12/2026</td><td>"+earlier+"</td>", "<td>07/12/2026</td><td>"+today+"</td>",
-			`<td>Phạm Thị Em</td><td class="amount">100.000 đồng</td>`, ": 104.000 đồng</p>", "<b>104.000 đồng</b>")
+			"<td>07/12/2026 08:00</td><td>"+earlier+"</td>", "<td>07/12/2026 08:00</td><td>"+today+"</td>",
+			`<td>Phạm Thị Em</td><td class="amount">100.000 đồng</td>`, "<span>104.000 đồng</span>", "<b>104.000 đồng</b>")
 	}
 	act.expect(act.get("em", "/register?on=2026-12-07&to=2026-12-06"), http.StatusUnprocessableEntity, "sớm hơn ngày bắt đầu")
 }
@@ -110,7 +110,7 @@ func TestPageOfVoidedDoubleShowsItsFeeAsPaidOnlyIfMoneyWasTaken(t *testing.T) {
 func TestCounterOpensNothingUntilTheFeeIsValid(t *testing.T) {
 	act := newEmptyWard(t)
 	for _, fee := range []string{"20,000", "20k", "-5"} {
-		page := act.post("em", "/reception", signedCopyForm("a", "value.signed_by", "Bách", "number.fee_paid", fee))
+		page := act.post("em", "/reception", paidCopyForm("a", fee))
 		act.expect(page, http.StatusUnprocessableEntity, "Chưa tiếp nhận hồ sơ", `value="`+fee+`"`, `aria-invalid="true"`, `value="Khách a"`)
 	}
 	list, err := act.in("phuong-hoan-kiem").Cases(t.Context(), view.Query{})
@@ -119,7 +119,7 @@ func TestCounterOpensNothingUntilTheFeeIsValid(t *testing.T) {
 		t.Errorf("invalid fees opened %d cases", len(list.Cases))
 	}
 
-	valid := signedCopyForm("a", "value.signed_by", "Bách", "number.fee_paid", "20.000 đ")
+	valid := paidCopyForm("a", "20.000 đ")
 	act.expect(act.post("em", "/reception", valid), http.StatusSeeOther)
 	act.expect(act.get("em", "/register"), http.StatusOK, "<b>20.000 đồng</b>")
 }
@@ -143,7 +143,7 @@ func TestHeadSeesFeeOfPowerCutAndBookListsItApartInABrowser(t *testing.T) {
 	act := wardOnThursday(t)
 	for _, name := range []string{"Một", "Hai"} {
 		form := paperCopyForm(name, "2026-12-02T14:00")
-		form.Set("signature.number.fee_paid", "6.000")
+		form.Set("payment.fee_paid", "6.000")
 		act.expect(act.post("em", "/reception", form), http.StatusSeeOther)
 	}
 	act.expect(act.confirmTogether("diep"), http.StatusOK, "6.000 đồng chuyển từ ngày 03/12/2026 sang ngày 02/12/2026")

@@ -48,7 +48,8 @@ func TestGuideQuotesOnlyLabelsThatPagesHave(t *testing.T) {
 		return all
 	}
 	labels := `"Rút lại yêu cầu bổ sung" "Take back the request for documents" `
-	for _, event := range []string{engine.Claim, engine.Forward, engine.TakeBack} { // the engine names these buttons
+	// The engine names these buttons.
+	for _, event := range []string{engine.Claim, engine.Forward, engine.TakeBack, engine.Pay, engine.PayOut} {
 		title := journal.BuiltinTitle(event)
 		labels += `"` + title.VI + `" "` + title.EN + `" `
 	}
