@@ -27,6 +27,7 @@ func init() { // set here to avoid an initialisation cycle: a paired run plays a
 		{"route", 4, drawCommand(among(routingEvents)), (*world).command},
 		{"lead", 5, drawCommand(among(leadingEvents)), (*world).command},
 		{"correct", 6, drawCommand(isCorrection), (*world).command},
+		{"money", 10, drawMoney, (*world).command},
 		{"try", 2, drawImpossibleCommand, (*world).command},
 		{"erase", 2, drawErasure, (*world).erase},
 		{"draft", 1, drawCommand(isTransition), (*world).saveDraft},

@@ -32,10 +32,11 @@ const maxCases = 3
 var (
 	routingEvents = []string{engine.Claim, engine.Release, engine.Assign, engine.Forward, engine.Note, engine.Exclude, engine.Admit, engine.LiftExclusion, engine.Refer}
 	leadingEvents = []string{engine.Remind, engine.AskExplanation, engine.Explain, engine.AnswerFinding, engine.AcceptAnswer, engine.ReturnAnswer, engine.Rule}
+	moneyEvents   = []string{engine.Pay, engine.Refund, engine.PayOut}
 )
 
 // replies are events that are offered only after certain others. They are preferred then, or few runs would reach them.
-var replies = []string{engine.Confirm, engine.Explain, engine.AcceptAnswer, engine.ReturnAnswer, engine.HandBack}
+var replies = []string{engine.Confirm, engine.Explain, engine.AcceptAnswer, engine.ReturnAnswer, engine.HandBack, engine.PayOut}
 
 func among(events []string) func(string) bool {
 	return func(event string) bool { return slices.Contains(events, event) }
@@ -46,7 +47,7 @@ func isCorrection(event string) bool { return strings.HasPrefix(event, "correcti
 func isRuled(e view.Entry) bool { return e.Kind == journal.Ruled }
 
 func isTransition(event string) bool {
-	hasOwnAction := slices.Contains(slices.Concat(routingEvents, leadingEvents, requestEvents), event)
+	hasOwnAction := slices.Contains(slices.Concat(routingEvents, leadingEvents, requestEvents, moneyEvents), event)
 	return !isCorrection(event) && event != engine.Erase && event != engine.Transfer && !hasOwnAction
 }
 
@@ -238,6 +239,8 @@ func (w *world) value(wr *write, f *view.FormField, given string) string {
 		return cmp.Or(given, wardB)
 	case f.Type == view.TypeInteger:
 		return cmp.Or(given, "1")
+	case f.Name == engine.KeyPaidThen:
+		return "true"
 	case f.Name == "notified": // it is given as days from today
 		return w.day(wr.step.number(f.Name))
 	case f.Name == "extract": // it is not personal
@@ -385,6 +388,10 @@ func drawArguments(d dice, s step, option *view.Option) step {
 			s = s.with(key, d.maybe(2, "1h"))
 		case f.Name == "notified":
 			s = s.with(key, d.IntN(21)-15)
+		case f.Name == engine.KeyAmount && option.Event == engine.Refund:
+			s = s.with(key, pick(d, 1, 1, 500))
+		case f.Name == engine.KeyAmount, f.Name == procedure.FeePaid:
+			s = s.with(key, pick(d, 1, 500, 2500, 7502))
 		case f.Type == view.TypeInteger:
 			s = s.with(key, 1+d.IntN(4))
 		case !f.Required:
@@ -402,6 +409,24 @@ func drawCommand(keep func(event string) bool) func(*world, dice, step) (step, b
 		})
 		return w.maybeHeld(d, 7, s.with("via", d.maybe(3, "page")).with("files", d.maybe(4, "yes"))), ok
 	}
+}
+
+// drawMoney draws a payment, or the next step of a refund. It prefers the later steps, or few runs would reach them.
+func drawMoney(w *world, d dice, s step) (step, bool) {
+	label := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.Procedure == "permit" || c.Procedure == "certificate" })...)
+	c := w.cases[label]
+	events := moneyEvents
+	switch {
+	case c == nil:
+		return s, false
+	case deref(c.Pending).Event == engine.Refund:
+		events = []string{engine.Confirm}
+	case c.Values.Text(procedure.FeePaid) != "" && !d.oneIn(3):
+		events = []string{engine.Refund, engine.PayOut}
+	}
+
+	s, ok := w.drawOption(d, s, label, func(o *view.Option) bool { return o.Possible && slices.Contains(events, o.Event) })
+	return w.maybeHeld(d, 7, s.with("via", d.maybe(3, "page"))), ok
 }
 
 func drawImpossibleCommand(w *world, d dice, s step) (step, bool) {

@@ -27,6 +27,7 @@ func newInvariants() map[string]invariant {
 		"correctability":   &correctability{},
 		"totals":           &totals{},
 		"non-interference": &nonInterference{insiders: map[string]bool{}},
+		"till":             &till{},
 		"wall":             &wall{},
 		"erasure":          &erasure{},
 		"audit":            &soundAudit{},

@@ -16,6 +16,7 @@ data:
   owner: {type: string, personal: true, title: Chủ hộ | Owner}
   place: {type: district, title: Xã có đất | Ward of the plot}
   floors: {type: integer, title: Số tầng | Floors}
+  fee_paid: {type: money, title: Đã thu | Paid}
 timers:
   legal: {title: Thời hạn | Time limit, basis: [Luật Đất đai 2024], within: $DAYS working days}
 open: {title: Nộp | File, by: [desk, applicant], needs: [owner, place, floors], issues: receipt, to: consult}

@@ -14,6 +14,7 @@ data:
   is_low: {type: boolean, title: Nhà một tầng | One floor, computed: data.floors < 2}
   is_alone: {type: boolean, title: Không có hộ liền kề khác | No other neighbour, computed: "!has(data.neighbour) || data.neighbour == data.owner"}
   fee_due: {type: money, title: Lệ phí | Fee, computed: "max(0, data.floors * 2500.5 - 100 * clocks.legal.days_over)"}
+  fee_paid: {type: money, title: Đã thu | Paid}
 loop_policy: {at_most: 1, refuse: Hãy trao đổi trực tiếp | Talk to each other}
 timers:
   legal:
@@ -66,7 +67,7 @@ states:
     waits_for: applicant
     within: 2 days
     transitions:
-      give: {title: Trả | Give, issues: result, to: done}
+      give: {title: Trả | Give, needs: ["fee_paid?"], issues: result, to: done}
       shelve: {title: Lưu kho | Shelve, after: expiry, when: data.floors < 2, to: lapsed}
   done: {title: Đã cấp | Issued, outcome: done, national_status: 9}
   refused: {title: Bị từ chối | Refused, outcome: refused, national_status: 9}
