@@ -50,16 +50,16 @@ func (c *Case) requestsAfter(ch *Child) []Child {
 	return c.Children[slices.IndexFunc(c.Children, func(own Child) bool { return own.ID == ch.ID })+1:]
 }
 
-// Requests iterates over c.Children. Before them, it yields the requests of the application's earlier cases whose
-// objections or conditions came with it. Those describe only the office and its answer.
+// Requests iterates over c.Children. Before them, it yields the requests of earlier cases whose conditions or binding
+// objections came with the application. Those describe only the office and its answer.
 func (c *Case) Requests(yield func(*Child) bool) {
 	for _, objection := range c.Predecessor.Objections {
-		if objection.State != "" && !yield(answeredWith(objection, procedure.Refused)) {
+		if objection.State != "" && !yield(AnsweredWith(objection, procedure.Refused)) {
 			return
 		}
 	}
 	for _, condition := range c.Predecessor.Conditions {
-		if !yield(answeredWith(condition, procedure.Done)) {
+		if !yield(AnsweredWith(condition, procedure.Done)) {
 			return
 		}
 	}
@@ -70,8 +70,8 @@ func (c *Case) Requests(yield func(*Child) bool) {
 	}
 }
 
-// answeredWith returns the request in which an earlier case got opinion.
-func answeredWith(opinion journal.Opinion, outcome procedure.Outcome) *Child {
+// AnsweredWith returns the request in which an earlier case got opinion.
+func AnsweredWith(opinion journal.Opinion, outcome procedure.Outcome) *Child {
 	return &Child{
 		ID: opinion.ID, Name: opinion.Name, Procedure: opinion.Procedure, District: opinion.District, Unit: opinion.Unit,
 		IsBinding: journal.IsAdvisory(opinion.Procedure), Progress: ChildFinished,
@@ -115,7 +115,7 @@ func (c *Case) Objections() []journal.Opinion { return c.effectiveObjections(c.P
 // agreement has lifted. If a unit objected to the same request twice, only the later objection is returned.
 func (c *Case) effectiveObjections(inherited []journal.Opinion) (effective []journal.Opinion) {
 	for _, objection := range inherited {
-		if c.Objects(answeredWith(objection, procedure.Refused)) {
+		if c.Objects(AnsweredWith(objection, procedure.Refused)) {
 			effective = append(effective, objection)
 		}
 	}
@@ -134,7 +134,8 @@ func (c *Case) effectiveObjections(inherited []journal.Opinion) (effective []jou
 	return effective
 }
 
-// addOpinions adds to pred the objections and conditions that the next case gets from c.
+// addOpinions adds to pred the objections and conditions that the next case gets from c. An objection binds that case only
+// after a transfer.
 func (c *Case) addOpinions(pred *journal.Predecessor) {
 	var inherited []journal.Opinion
 	if c.Outcome != procedure.Done {
@@ -142,9 +143,10 @@ func (c *Case) addOpinions(pred *journal.Predecessor) {
 	}
 	pred.Objections = c.effectiveObjections(inherited)
 
-	isSameApplication := c.IsTransferred() || (c.Voided && !c.IsDuplicate())
-	if isSameApplication && c.Fold.Rules.CarriesOpinions() {
+	if c.Outcome != procedure.Done && c.Fold.Rules.CarriesOpinions() {
 		pred.Conditions = c.Conditions()
+	}
+	if c.IsTransferred() && c.Fold.Rules.CarriesOpinions() {
 		return
 	}
 	for i := range pred.Objections {

@@ -17,6 +17,13 @@ func (c *Case) IsComputed(field string) bool {
 	return value != nil && value.IsComputed()
 }
 
+// ComputesOnlyOnInput reports whether formula is evaluated only when one of its inputs changes. That is so if it reads
+// personal data. After a transfer it is also so if it counts in the calendar, because an application that came in time
+// must not become late by the days off of another district.
+func (c *Case) ComputesOnlyOnInput(formula *procedure.Formula) bool {
+	return formula.IsPersonal() || (c.CameByTransfer() && formula.ReadsCalendar() && !formula.ReadsHistory())
+}
+
 // HasFixedFee reports whether [procedure.FeeDue] no longer follows its formula under rules, because an officer replaced
 // the amount or a migration kept it. Before edition 12, any payment fixed it too.
 func (c *Case) HasFixedFee(rules journal.Edition) bool {
@@ -119,7 +126,7 @@ func (f *Facts) Recompute(m *procedure.Machine, rules journal.Edition) {
 func (f *Facts) recompute(formula *procedure.Formula, inputs *Facts, rules journal.Edition) {
 	name := formula.Field.Name
 	old := f.FieldValue(name)
-	if old == nil || !old.IsComputed() || formula.IsPersonal() {
+	if old == nil || !old.IsComputed() || f.Case.ComputesOnlyOnInput(formula) {
 		return
 	}
 

@@ -76,7 +76,9 @@ func rewritesFinishedTimer(t *sla.Timer, change *sla.Change) bool {
 // the case's state, assignee, typed values or documents. A valid migration changes none of them.
 func changesMoreThanVersion(c *Case, e *journal.Entry) bool {
 	changesState := e.To != "" || e.Outcome != ""
-	changesContents := e.HasInputValues() || len(e.Documents)+len(e.Issued)+len(e.IssuedFiles) > 0 || e.Correction != nil
+	isTyped := func(value journal.FieldValue) bool { return !value.IsComputed() }
+	changesValues := slices.ContainsFunc(e.Data, isTyped)
+	changesContents := changesValues || len(e.Documents)+len(e.Issued)+len(e.IssuedFiles) > 0 || e.Correction != nil
 
 	// Division and Level are not compared, because every entry refreshes them from the current organisation.
 	changesPost := e.Assignee.Unit != c.Assignee.Unit || e.Assignee.Role != c.Assignee.Role

@@ -155,6 +155,21 @@ func (d *decider) followOpinionLimit(e *journal.Entry, child *casefile.Child, bu
 	return nil
 }
 
+// wasCutShort reports whether the office stayed silent in request, but the values in d.facts give it more time than it
+// had. Its silence then does not count, or an officer could get consent early by entering a wrong date.
+func (d *decider) wasCutShort(request *casefile.Child, declared *procedure.Child) bool {
+	if request.Progress != casefile.ChildSilent || request.WasExtended() || !d.rules().CountsLimitsAlike() {
+		return false
+	}
+
+	_, limit, err := d.chooseLimit(&declared.Within)
+	if readsValues := limit.Field() != "" || len(declared.Within.Limits) > 1; err != nil || !readsValues {
+		return false
+	}
+	due, _ := d.counter().LimitDue(limit, request.RequestedAt, request.Pauses) // zero after an error
+	return due.After(calendar.Later(request.Due, request.EndedAt))
+}
+
 // followLimit gives a request the limit that its parent has sent in e.Request.Limit, and emits e.
 func (d *decider) followLimit(e *journal.Entry) error {
 	for _, name := range d.activeTimers() {

@@ -27,7 +27,7 @@ import (
 
 // missingOpinions returns the opinions of other offices that the case still has to ask for. An opinion is missing if
 // the case's values require it, and it was never requested or its request was recalled. It is also missing if its
-// request timed out unfairly, for example while this case was suspended; see isCrossed.
+// request timed out unfairly, for example while this case was suspended; see isCrossed and wasCutShort.
 //
 // entering is the state that the case is about to enter, or nil. Opinions that will be requested on entry to that state
 // are left out.
@@ -36,7 +36,7 @@ func (d *decider) missingOpinions(entering *procedure.State) (missing []*procedu
 		for i := range state.Opens {
 			declared := &state.Opens[i]
 			current := casefile.CurrentAmong(d.c.Children, declared.Name)
-			hasRequest := current != nil && !current.IsRecalled()
+			hasRequest := current != nil && !current.IsRecalled() && !d.wasCutShort(current, declared)
 			isAskedOnEntry := entering != nil && entering.Child(declared.Name) != nil
 			// Several states may declare one opinion.
 			isListed := slices.ContainsFunc(missing, func(other *procedure.Child) bool { return other.Name == declared.Name })

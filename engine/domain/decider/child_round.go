@@ -86,7 +86,8 @@ func (d *decider) hasSameQuestion(declared *procedure.Child, choice unitChoice) 
 	if current == nil || current.IsSetAside() {
 		return false
 	}
-	if !current.Open() && !current.IsAnswer(procedure.Done) { // it ended without agreement, so asking again is useful
+	hasAgreed := current.IsAnswer(procedure.Done) && !d.wasCutShort(current, declared)
+	if !current.Open() && !hasAgreed { // asking again is useful
 		return false
 	}
 

@@ -204,7 +204,7 @@ func (d *env) wouldRevealInput(formula *procedure.Formula, e *journal.Entry) boo
 // isDue reports whether the entry e calls for formula to be evaluated again.
 func (d *env) isDue(formula *procedure.Formula, e *journal.Entry, on occasion) bool {
 	isTransition := on == atTransition || on == atAutomaticTransition
-	return !d.c.Started() || (isTransition && !formula.IsPersonal()) ||
+	return !d.c.Started() || (isTransition && !d.c.ComputesOnlyOnInput(formula)) ||
 		(e.Kind == journal.ReceivedEarlier && formula.ReadsReceipt()) ||
 		slices.ContainsFunc(e.Data, func(v journal.FieldValue) bool { return formula.Reads(v.Name) })
 }

@@ -42,9 +42,9 @@ func (d *env) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 		code string
 		find func(*procedure.Machine) i18n.Text
 	}{
+		{"current_step", d.stepObstacle}, // first, because a step that is renamed also seems to have lost its requests
 		{"open_child", d.requestObstacle},
 		{"objection", d.objectionObstacle},
-		{"current_step", d.stepObstacle},
 		{"earlier_step", d.pastObstacle},
 		{"later_step", d.futureObstacle},
 		{"timer", d.timerObstacle},

@@ -28,7 +28,8 @@ func (d *decider) migrateValues(e *journal.Entry, oldVersion *procedure.Machine)
 	facts := &casefile.Facts{Case: d.c, Draft: e, Instant: e.At, Calendar: d.cal}
 	for _, formula := range d.m.Formulas {
 		name := formula.Field.Name
-		if formula.IsPersonal() || (name == procedure.FeeDue && isTyped) {
+		isSettled := d.c.ComputesOnlyOnInput(formula) && formula.Equal(oldVersion.Formula(name))
+		if formula.IsPersonal() || isSettled || (name == procedure.FeeDue && isTyped) {
 			continue
 		}
 		inputs := facts

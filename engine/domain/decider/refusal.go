@@ -185,10 +185,11 @@ func (d *env) listAllowed(r *casefile.Refusal, now time.Time) {
 	})
 	options = slices.DeleteFunc(options, d.cmd.disables)
 
-	// After most refusals, the same event may succeed with different input, so it stays in the list. These two refusals
-	// do not depend on the input: the case has been sent back too often, or the district has been merged into another
-	// and opens no more cases.
-	isRefusedToEverybody := r.Code == casefile.CodeLoopPolicy || r.Code == casefile.CodeContinued
+	// After most refusals, the same event may succeed with different input, so it stays in the list. These refusals
+	// do not depend on the input: the case has been sent back too often, the district has been merged into another and
+	// opens no more cases, or a correction must be decided before a transfer.
+	isRefusedToEverybody := r.Code == casefile.CodeLoopPolicy || r.Code == casefile.CodeContinued ||
+		(r.Code == casefile.CodePending && r.Event == journal.EventTransfer)
 	for _, option := range options {
 		if option.Event == r.Event && isRefusedToEverybody {
 			continue

@@ -48,8 +48,8 @@ type Predecessor struct {
 	// Objections lists the objections of other offices that were still in force in the earlier case, one for each
 	// office. The list is never modified.
 	Objections []Opinion
-	// Conditions lists the agreements with a condition that were still in force, if the new case continues the same
-	// application. The list is never modified.
+	// Conditions lists the agreements with a condition that were still in force, unless the earlier case was
+	// granted. The list is never modified.
 	Conditions []Opinion
 	// EarlierCases lists the application's earlier cases, oldest first. Voided cases are left out. The list is never
 	// modified.
@@ -215,8 +215,8 @@ type Opinion struct {
 	District, Unit string
 	// At is when the office answered.
 	At time.Time
-	// Procedure is the child case's procedure, and State is the state in which it ended. They are set only if the opinion
-	// was given on the same application, as before a transfer. It then binds the new case like an answer of its own. An
-	// objection to an application that is filed again is only a warning.
+	// Procedure is the child case's procedure, and State is the state in which it ended. An objection has them only
+	// after a transfer, and then binds the new case like an answer of its own. An objection to an application that is
+	// filed again is only a warning.
 	Procedure, State string
 }

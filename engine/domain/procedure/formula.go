@@ -39,6 +39,9 @@ func (f *Formula) Reads(field string) bool { return f.expression.Reads(field) }
 // ReadsReceipt reports whether the formula itself reads the day of receipt.
 func (f *Formula) ReadsReceipt() bool { return f.expression.mentions("received") }
 
+// ReadsHistory reports whether the formula itself reads what has happened to the case, such as a timer or a count.
+func (f *Formula) ReadsHistory() bool { return f.expression.mentions(historyVariables...) }
+
 // ReadsCalendar reports whether the formula itself counts in the district's calendar, as due() does.
 func (f *Formula) ReadsCalendar() bool { return f.expression.mentions(calendarVariable) }
 

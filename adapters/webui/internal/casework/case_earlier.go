@@ -23,7 +23,9 @@ func earlierHistories(req *ui.Request, c *view.CaseDetail) (histories []earlierH
 		history := earlierHistory{District: earlier.DistrictTitle, Number: ui.ShortNumber(earlier.Number)}
 		sent := &view.CaseDetail{History: earlier.History, Calendar: c.Calendar}
 		for _, entry := range slices.Backward(earlier.History) {
-			history.Rows = append(history.Rows, newJournalRow(req, sent, &entry))
+			row := newJournalRow(req, sent, &entry)
+			row.IsAnswer = entry.Child != nil
+			history.Rows = append(history.Rows, row)
 		}
 		histories = append(histories, history)
 	}
@@ -37,8 +39,10 @@ func earlierReasons(req *ui.Request, c *view.CaseDetail) (histories []earlierHis
 	if c.Resolved != nil {
 		return nil
 	}
+	// The words of another office have a note of their own for as long as they stand.
+	isWithoutWords := func(row journalRow) bool { return row.Reason == "" || row.IsAnswer }
 	for _, history := range earlierHistories(req, c) {
-		history.Rows = slices.DeleteFunc(history.Rows, func(row journalRow) bool { return row.Reason == "" })
+		history.Rows = slices.DeleteFunc(history.Rows, isWithoutWords)
 		if len(history.Rows) > 0 {
 			histories = append(histories, history)
 		}

@@ -28,7 +28,9 @@ type migratePage struct {
 	WaiverNote string
 	// Conditions has a check box for each step in which the target version changes a condition.
 	Conditions   *forms.Input
-	ReceivedFrom string // the formatted date before which cases are left out, or ""
+	ReceivedFrom string       // the formatted date before which cases are left out, or ""
+	Since        *forms.Input // asks for that date
+	ChangesFee   bool         // whether the fee of a listed case changes
 }
 
 // Migrate serves the page that moves a procedure's open cases to another version, in all districts that the user
@@ -45,7 +47,9 @@ func Migrate(req *ui.Request) error {
 	query := req.R.URL.Query()
 	migration.From, _ = strconv.Atoi(query.Get("from")) // an invalid number gives 0, which Client.Migrate rejects
 	migration.To, _ = strconv.Atoi(query.Get("to"))
-	if date, ok := calendar.ParseDate(query.Get("received_from")); ok {
+	page.Since = form.Ask("since", "date", req.Tr("Only the cases received from"), query.Get("received_from"))
+	page.Since.WithHint(req.Tr("earlier applicants keep the old version and its fee; leave it empty to migrate all cases"))
+	if date, ok := calendar.ParseDate(page.Since.Value()); ok {
 		migration.ReceivedFrom = date
 		page.ReceivedFrom = req.Cal.Zone().FormatDate(date)
 	}
@@ -91,6 +95,7 @@ func Migrate(req *ui.Request) error {
 	page.Conditions = form.Tick("conditions", req.Tr("Accept the changed condition in these steps"), nil, changed)
 	page.Conditions.WithHint(req.Tr("for the audit, your name is recorded in each case whose condition changes"))
 
+	page.ChangesFee = slices.ContainsFunc(page.Result.Cases, func(c view.MigrationCase) bool { return c.FeeBefore != c.FeeAfter })
 	page.Missing = render.Text(page.Result.Missing, req.Lang)
 	return req.Render(status, "catalogue/migrate.html", page)
 }

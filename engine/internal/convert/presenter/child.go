@@ -64,6 +64,8 @@ func (c *Case) objector(child *casefile.Child, district string) string {
 		return c.Machine.RequestTitle(child.Name).In(c.Lang)
 	case child.Unit != "" && child.District == c.File.District:
 		return c.UnitTitleAt(child.Unit, child.EndedAt)
+	case child.Unit != "" && !child.IsAdvisory(): // one district may have several offices that are asked
+		return c.Machine.RequestTitle(child.Name).In(c.Lang) + " (" + cmp.Or(district, child.District) + ")"
 	}
 	return cmp.Or(district, child.District)
 }

@@ -2,6 +2,7 @@ package presenter
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
@@ -44,6 +45,8 @@ func (c *Case) AddCondition(doc *view.Child, child *casefile.Child) {
 func (c *Case) describeAgreement(doc *view.Child, office string, at time.Time, words string) {
 	doc.Condition = words
 	switch {
+	case words != "" && doc.ConditionStands && (doc.Replaced || doc.Number == ""):
+		doc.Agreement = c.tr("%s agreed on %s with this condition, which still stands:", office, c.dayOf(at))
 	case words != "":
 		doc.Agreement = c.tr("%s agreed on %s, and wrote:", office, c.dayOf(at))
 	case doc.ConditionStands:
@@ -59,7 +62,11 @@ func (c *Case) EarlierAnswer(parent *casefile.Case) (found *casefile.Child) {
 		return nil
 	}
 
-	for earlier := range parent.Requests {
+	var answers []*casefile.Child
+	for _, objection := range parent.Predecessor.Objections { // also those that are only a warning
+		answers = append(answers, casefile.AnsweredWith(objection, procedure.Refused))
+	}
+	for _, earlier := range slices.AppendSeq(answers, parent.Requests) {
 		if earlier == own {
 			break
 		}
@@ -72,12 +79,12 @@ func (c *Case) EarlierAnswer(parent *casefile.Case) (found *casefile.Child) {
 }
 
 // OwnAnswer returns a reminder for an office that is asked again while its objection or condition stands. earlier is the
-// child case in which the office answered, and number is that case's public number.
-func (c *Case) OwnAnswer(earlier *casefile.Child, number string) view.Child {
+// child case in which the office answered, number is that case's public number, and words is its condition or "".
+func (c *Case) OwnAnswer(earlier *casefile.Child, number, words string) view.Child {
 	doc := view.Child{ID: earlier.ID, Name: earlier.Name, Title: c.UnitTitle(c.File.Assignee.Unit), District: earlier.District}
 	day := c.dayOf(earlier.EndedAt)
 	if earlier.Outcome == procedure.Done {
-		doc.ConditionStands = true
+		doc.ConditionStands, doc.Condition = true, words
 		doc.Agreement = c.tr("This office agreed on %s with a condition, in request %s. A new answer replaces it, so repeat the condition if it still applies.", day, number)
 		return doc
 	}
@@ -114,7 +121,7 @@ func (c *Case) inheritedOpinion(opinion journal.Opinion, district string, earlie
 		child := earlier.File.Child(opinion.ID)
 		doc.Title, words = earlier.objector(child, district), earlier.reasons()[child.EndedSeq]
 	}
-	if opinion.District != c.File.District && doc.Title != district {
+	if opinion.District != c.File.District && !strings.Contains(doc.Title, district) {
 		doc.Title += " (" + district + ")"
 	}
 	return doc, words

@@ -22,6 +22,7 @@ import (
 //   - The due dates in [world.settledDues] stay.
 //   - A route that was taken is not chosen again. If the mistake has changed the route, only the values are compared.
 //   - A correction asks for an opinion that has become necessary, so that request is due later. It recalls none.
+//     It also asks an office that stayed silent in too short a time.
 //   - An office that does a step keeps the share of the total time with which it was asked.
 //   - An office gets one working day if the right date of its opinion leaves it no time (LANGUAGE.md).
 func TestCorrection(t *testing.T) { law(correctionLaw).check(t) }
@@ -55,9 +56,6 @@ func correctionLaw(r *rapid.T, isPlanted bool) string {
 	}
 
 	got := w.factsOf(wrong)
-	if want["value fee_paid"] != "" || got["value fee_paid"] != "" {
-		return ""
-	}
 	if !isOnSameRoute {
 		return differences(want.only("value is_", "value size"), got.only("value is_", "value size"))
 	}
@@ -66,6 +64,9 @@ func correctionLaw(r *rapid.T, isPlanted bool) string {
 		if w.leavesNoTime(before, child.Due) {
 			intended = append(intended, "due request "+child.Name)
 		}
+	}
+	if before.State != got["state"] { // the right fee is covered, or an office must be asked
+		intended = append(intended, "due")
 	}
 	if isEnteredLate { // nobody's time in a step begins before the case was entered
 		intended = append(intended, "due step")

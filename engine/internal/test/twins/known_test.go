@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/test/generate"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -264,4 +265,28 @@ func TestRefusedMigrationGivesItsTrueReason(t *testing.T) {
 			refuses(s, "fire brigade", "yes", "adds the request “fire”")
 		})
 	}
+}
+
+func TestSilenceOnAWrongDateIsNoConsent(t *testing.T) {
+	tell(t, generate.Choices{"limit of the consultation": "5 days before hearing"}, func(s *story) {
+		s.does("", "amend", input{"hearing": "2026-03-04"})
+		s.does("", "submit", nil)
+		s.waitDays(2)
+		s.has(facts{"state": "sign"})
+		s.correct(s.number, engine.Correct, input{"hearing": "2026-03-26"})
+		s.has(facts{"state": "consult", "request police": "open", "due request police": "2026-03-22 00:00:00"})
+	})
+}
+
+// Ten days from Friday 20 February end on Monday 2 March, on which only the first ward turns out to have been closed.
+func TestApplicationThatCameInTimeStaysSoAfterATransfer(t *testing.T) {
+	tell(t, generate.Choices{"formula of lateness": "10 days"}, func(s *story) {
+		s.waitDays(1)
+		s.number = s.open(east, with(s.application(), "noticed", "2026-02-20"))
+		s.has(facts{"value is_late": "true"})
+		s.closeOn(calendar.DateOf(2026, time.March, 2), east)
+		s.transfer()
+		s.does("", "submit", nil)
+		s.has(facts{"value is_late": "false"})
+	})
 }

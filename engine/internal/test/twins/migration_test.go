@@ -36,7 +36,7 @@ func migrationLaw(r *rapid.T, isPlanted bool) string {
 	isOnSameRoute := w.play(w.onSameRoute(native, migrant), native, migrant)
 
 	before := w.show(migrant)
-	if before.Ended != nil || before.Values.Text("fee_paid") != "" {
+	if before.Ended != nil {
 		return ""
 	}
 	if isPlanted { // the bug is a migration that keeps the old fee

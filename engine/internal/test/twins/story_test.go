@@ -42,6 +42,9 @@ func (w *world) fill(form view.Form) input {
 		isOffered := slices.Contains([]string{
 			"floors", "kind", "hearing", "street", "tax", "amount", "plan", engine.KeyReason, procedure.FeePaid,
 		}, field.Name)
+		if field.Name == procedure.FeePaid && w.leavesFee {
+			continue
+		}
 		isNeeded := field.Required || field.IsAwaited
 		if isNeeded || (isOffered && rapid.Bool().Draw(w.r, "give "+field.Name)) {
 			given[field.Name] = w.value(field)
@@ -91,7 +94,7 @@ func (w *world) play(agree func() bool, cases ...string) bool {
 // step makes one thing happen to each of the cases. It is drawn from what the first of them offers. step reports whether
 // all the cases took it alike.
 func (w *world) step(cases ...string) bool {
-	kinds := []string{"onward", "wait", "work", "onward", "correct", "onward", "wait", "onward", "work", "day off"}
+	kinds := []string{"onward", "wait", "work", "onward", "correct", "onward", "pay", "wait", "onward", "work", "day off"}
 	return w.stepOf(kinds, cases...)
 }
 
@@ -105,8 +108,11 @@ func (w *world) stepOf(kinds []string, cases ...string) bool {
 	case "correct":
 		field, value := w.otherValue()
 		return alike(cases, func(number string) bool { return w.correct(number, engine.Correct, input{field: value}) })
+	case "pay":
+		amount := rapid.SampledFrom([]int{1, 500, 100_000}).Draw(w.r, "amount")
+		return alike(w.showAll(cases), func(c *view.CaseDetail) bool { return w.do(&c.Case, engine.Pay, input{engine.KeyAmount: amount}) })
 	case "day off":
-		w.closeOn(calendar.DateOf(w.now.Date()) + calendar.Date(rapid.IntRange(-2, 8).Draw(w.r, "day")))
+		w.closeOn(w.dayNear(), w.districts...)
 	default:
 		w.wait()
 	}
@@ -118,9 +124,13 @@ func (w *world) wait() {
 	w.advance(w.now.Add(time.Duration(hours) * time.Hour))
 }
 
-func (w *world) closeOn(day calendar.Date) {
+func (w *world) dayNear() calendar.Date {
+	return calendar.DateOf(w.now.Date()) + calendar.Date(rapid.IntRange(-5, 8).Draw(w.r, "day"))
+}
+
+func (w *world) closeOn(day calendar.Date, districts ...string) {
 	w.logf("closed on %s", day)
-	closure := admin.Closure{Districts: w.districts, From: day, Reason: i18n.Verbatim("Storm")}
+	closure := admin.Closure{Districts: districts, From: day, Reason: i18n.Verbatim("Storm")}
 	_, err := admin.For(w.Operator()).CloseDays(w.r.Context(), closure)
 	w.must(err)
 	w.advance(w.now.Add(time.Minute))
@@ -160,6 +170,8 @@ func openRequests(c *view.CaseDetail) map[string]string {
 	}
 	return requests
 }
+
+func isOnward(o *view.Option) bool { return o.Onward }
 
 func isTransition(o *view.Option) bool { return !o.Builtin && o.Event != "recall" }
 

@@ -2,6 +2,7 @@ package twins
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"testing"
 
@@ -20,6 +21,9 @@ func TestTransfer(t *testing.T) { law(transferLaw).check(t) }
 
 func transferLaw(r *rapid.T, isPlanted bool) string {
 	w := newWorld(r, generate.Choices{"confidential": "no", "internal": "no"}, west)
+	if rapid.IntRange(0, 5).Draw(r, "own day off") == 5 {
+		w.closeOn(w.dayNear(), east)
+	}
 	application := w.application()
 	stayer, leaver := w.open(east, application), w.open(east, application)
 	for range rapid.IntRange(0, 2).Draw(r, "start") { // so that many cases have an answer
@@ -47,7 +51,7 @@ func transferLaw(r *rapid.T, isPlanted bool) string {
 	// The offices that have spoken say no more, and the others agree. That changes no office's word.
 	for range 6 {
 		c := w.show(arrived)
-		if len(want.only("word")) == 0 || c.Decided != nil {
+		if c.Decided != nil || (len(want.only("word")) == 0 && len(c.History) > 1) {
 			break
 		}
 		for _, child := range c.Children {
@@ -58,14 +62,14 @@ func transferLaw(r *rapid.T, isPlanted bool) string {
 		if len(openRequests(c)) > 0 {
 			w.advance(w.now.AddDate(0, 0, 12))
 		}
-		w.act(w.showAll([]string{arrived}), func(o *view.Option) bool { return o.Onward })
+		w.act(w.showAll([]string{arrived}), func(o *view.Option) bool { return o.Onward && o.Form.Field("floors") == nil })
 	}
 	if slices.ContainsFunc(w.show(stayer).Children, func(c view.Child) bool { return c.ObjectionStands }) {
 		if state := w.show(arrived).State; state == "collect" || state == "done" {
 			found += "the result was signed against an objection\n"
 		}
 	}
-	return found + differences(want.only("word"), w.factsOf(arrived).only("word"))
+	return found + differences(want.only("word", "value is_"), w.factsOf(arrived).only("word", "value is_"))
 }
 
 func earlierReasons(c *view.CaseDetail) (texts []string) {
@@ -78,16 +82,23 @@ func earlierReasons(c *view.CaseDetail) (texts []string) {
 }
 
 // An application that is filed again has the values of one that is filed for the first time on that day. The replacement
-// of a voided case continues its application, and so has the values of one that was not voided.
+// of a voided case continues its application, and so has the values of one that was not voided, also after a migration.
+// Either shows what other offices have said.
 func TestRefiling(t *testing.T) { law(refilingLaw).check(t) }
 
 func refilingLaw(r *rapid.T, isPlanted bool) string {
-	w := newWorld(r, nil)
+	w := newWorld(r, generate.Choices{"confidential": "no"}) // whose words stay in the earlier case
 	application := w.application()
 	twin, first := w.open(east, application), w.open(east, application)
+	for range rapid.IntRange(0, 2).Draw(r, "start") {
+		w.stepOf([]string{"onward"}, twin, first)
+	}
 	w.wait()
 
-	isVoided := rapid.Bool().Draw(r, "void")
+	isVoided, before := rapid.Bool().Draw(r, "void"), w.factsOf(first)
+	if isVoided && rapid.Bool().Draw(r, "migrate") {
+		w.migrate(east, w.procedure, w.procedure.Next(r, func(choice string) bool { return choice == "formula of the price" }))
+	}
 	if isVoided && !w.correct(first, engine.Void, input{}) {
 		return ""
 	}
@@ -99,6 +110,12 @@ func refilingLaw(r *rapid.T, isPlanted bool) string {
 		twin = w.open(east, application)
 	}
 
+	want := w.factsOf(twin).only("value")
+	maps.Copy(want, before.only("word"))
 	application.Follows = first
-	return differences(w.factsOf(twin).only("value"), w.factsOf(w.open(east, application)).only("value"))
+	got := w.factsOf(w.open(east, application)).only("value", "word")
+	if before["value tax"] != "" || before["value floors"] != got["value floors"] { // a later step has changed the fee
+		return differences(want.only("value is_", "word"), got.only("value is_", "word"))
+	}
+	return differences(want, got)
 }

@@ -95,6 +95,7 @@ type world struct {
 	districts []string
 	now       time.Time
 
+	leavesFee   bool                        // whether forms leave the fee to the law itself
 	openingForm view.Form                   // set by application
 	shown       map[string]*view.CaseDetail // what show has read since anything last happened
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/apicall/authz"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
@@ -83,7 +84,18 @@ func (c reader) answerOfEarlierRound(ctx context.Context, described *presenter.C
 		return nil, err
 	}
 
-	return new(described.OwnAnswer(answer, earlier.Number)), nil
+	var words string
+	if answer.Outcome == procedure.Done && described.IsReadable {
+		agreed, err := c.Read.Case(ctx, record.CaseKey(answer.District, answer.ID))
+		if err != nil {
+			return nil, err
+		}
+		if err := c.Read.AddPrivate(ctx, agreed); err != nil {
+			return nil, err
+		}
+		_, words = agreed.Answer(func(string) bool { return false })
+	}
+	return new(described.OwnAnswer(answer, earlier.Number, words)), nil
 }
 
 // addParentAndChildren adds a case's child cases to doc. If the case is itself a child, it also adds who requested the
