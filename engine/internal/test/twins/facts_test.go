@@ -107,7 +107,8 @@ func (w *world) onSameRoute(a, b string) func() bool {
 }
 
 // settledDues returns the keys of the due dates of c that nothing may move any more. A missed limit stays missed, and an
-// applicant's wait is never shortened (reference/corrections.md, rollout.md).
+// applicant's wait is never shortened (reference/corrections.md, rollout.md). A later turn of a limit in clock hours has
+// the working time that the first visit had (timers.md).
 func (w *world) settledDues(c *view.CaseDetail) (keys []string) {
 	hasPassed := func(due *time.Time) bool { return due != nil && due.Before(w.now) }
 	for _, timer := range c.Timers {
@@ -120,7 +121,8 @@ func (w *world) settledDues(c *view.CaseDetail) (keys []string) {
 			keys = append(keys, "due request "+child.Name)
 		}
 	}
-	if c.Step.Missed || hasPassed(c.Step.Due) || c.WaitsFor == view.WaitsForApplicant {
+	countsClockHours := c.Loops > 0 && slices.Contains(slices.Collect(maps.Values(w.procedure.Choices)), "36 hours")
+	if c.Step.Missed || hasPassed(c.Step.Due) || c.WaitsFor == view.WaitsForApplicant || countsClockHours {
 		keys = append(keys, "due step")
 	}
 	return keys

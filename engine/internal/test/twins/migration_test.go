@@ -36,6 +36,8 @@ func migrationLaw(r *rapid.T, isPlanted bool) string {
 	isOnSameRoute := w.play(w.onSameRoute(native, migrant), native, migrant)
 
 	before := w.show(migrant)
+	settled := w.settledDues(before)
+	w.procedure = next
 	if before.Ended != nil {
 		return ""
 	}
@@ -55,7 +57,7 @@ func migrationLaw(r *rapid.T, isPlanted bool) string {
 	if !isOnSameRoute {
 		return differences(want.only("value is_", "value size", "value deposit"), got.only("value is_", "value size", "value deposit"))
 	}
-	intended := slices.Concat(w.settledDues(before), chosenDues(before), []string{"due request"})
+	intended := slices.Concat(settled, w.settledDues(before), chosenDues(before), []string{"due request"})
 	for name := range requestNames(before, w.show(native)) {
 		intended = append(intended, "request "+name, "word "+name, "state", "next", "due step")
 	}

@@ -2,6 +2,7 @@ package twins
 
 import (
 	"fmt"
+	"regexp"
 	"strconv"
 	"testing"
 
@@ -81,6 +82,8 @@ func (w *world) cross(application engine.Opening, a, b string) (_, _ string) {
 	return cases[0], cases[1]
 }
 
+var caseNumber = regexp.MustCompile(`\w+-\d{6}-\d{4}`)
+
 // factsWithBlame returns the facts of a case, with its findings and each party's share of its lateness.
 func (w *world) factsWithBlame(number string) facts {
 	f, c := w.factsOf(number), w.show(number)
@@ -94,7 +97,7 @@ func (w *world) factsWithBlame(number string) facts {
 		f["finding "+finding.Indicator] += fmt.Sprint(finding.Severity)
 	}
 	if c.Breakdown != nil {
-		f["charges"] = asJSON(w)(c.Breakdown.Shares, nil)
+		f["charges"] = caseNumber.ReplaceAllString(asJSON(w)(c.Breakdown.Shares, nil), "")
 	}
 	return f
 }
