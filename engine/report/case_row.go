@@ -69,6 +69,17 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 		row.Due = cal.DueDate(due)
 	}
 
+	// If the result was withdrawn only after the period, show the first result, by which the period counts the case.
+	if h := own.History; h.CountsByFirstResult() && date(h.Entries[h.LastReissue()-1].At) > last {
+		row.Decided = date(h.CountedResolved())
+		if due := h.DueOfFirstResult(); !due.IsZero() {
+			row.Due = cal.DueDate(due)
+		}
+		if len(h.WrongHandOvers) > 0 {
+			row.HandedOver = date(h.WrongHandOvers[0].At)
+		}
+	}
+
 	// Replace the status while a decision awaits collection, because the step's title would suggest that the case is
 	// finished. Resolved only says that no office has work left, so also check that a decision was issued.
 	isDecided := !own.History.Resolved.IsZero() && row.Decided != 0

@@ -117,14 +117,15 @@ func RowOf(hist *History, replacement Replacement, from, to time.Time) Row {
 
 	// A case that is abandoned when already late counts as a late result.
 	var result Settlement
-	isAnsweredUnderLimit := final != unlimited && isAnswered(hist.Case)
+	resolved := hist.CountedResolved()
+	isAnsweredUnderLimit := final != unlimited && countsAsAnswered(hist)
 	if isLate || isAnsweredUnderLimit {
-		result = Settlement{At: hist.Resolved, IsLate: isLate}
+		result = Settlement{At: resolved, IsLate: isLate}
 	}
 
 	isTask := hist.Case.IsInternalTask(hist.Machine)
 	row := Row{
-		Flow:          flowOf(hist.Case.CountsFrom(), hist.Resolved, result, from, to),
+		Flow:          flowOf(hist.Case.CountsFrom(), resolved, result, from, to),
 		IsChild:       hist.Case.Parent.Case != "",
 		IsTask:        isTask,
 		IsApplication: hist.Case.CountsAsApplication() && !isTask,
@@ -172,8 +173,8 @@ func (r *Row) measureRemaining(h *History, at time.Time) {
 // withdrawal, marks the case as abandoned.
 func (r *Row) measureEnded(h *History) {
 	r.measure(h, h.Until)
-	if isAnswered(h.Case) {
-		r.worked = h.Calendar.Between(h.Case.CountsFrom(), h.Resolved)
+	if countsAsAnswered(h) {
+		r.worked = h.Calendar.Between(h.Case.CountsFrom(), h.CountedResolved())
 		return
 	}
 
@@ -181,6 +182,9 @@ func (r *Row) measureEnded(h *History) {
 	r.isAbandoned = true
 	r.promised = r.due
 }
+
+// countsAsAnswered is like [isAnswered], but is also true if the case was given up during the reissue of its result.
+func countsAsAnswered(h *History) bool { return isAnswered(h.Case) || h.CountsByFirstResult() }
 
 // Replacement says whether a voided case has been replaced by a new case, which inherits the time when the application
 // was received. The voided case's own journal does not show this, so the caller passes it to [RowOf]. If several cases

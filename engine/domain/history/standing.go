@@ -200,7 +200,7 @@ func (h *History) rebuild() {
 	lengths := [NumLevels]int{len(h.HoldingPeriods[Officers]), len(h.HoldingPeriods[Units])}
 	h.rebuilt = rebuiltPrefix{entries: len(h.Entries), periods: lengths, progressSeq: h.progressSeq, pool: h.pool}
 
-	h.Resolved = time.Time{}
+	h.Resolved, h.firstResolved = time.Time{}, time.Time{}
 	if !h.wasDecided {
 		return
 	}
@@ -210,6 +210,7 @@ func (h *History) rebuild() {
 		case e.Settles:
 			h.Resolved = e.EffectiveAt()
 		case e.Reissues:
+			h.firstResolved = cmp.Or(h.firstResolved, h.Resolved)
 			h.Resolved = time.Time{}
 		case !e.StatedReady().IsZero() && !h.Resolved.IsZero():
 			h.Resolved = e.StatedReady()

@@ -65,7 +65,8 @@ func TestOverviewGivesInternalTasksTheirOwnLine(t *testing.T) {
 	act, overdue, task := newNestedWard(t)
 	page := act.getInEnglish("dung", "/city")
 	act.expect(page, http.StatusOK, "1 application is overdue", "1 internal task is overdue",
-		"2 applications are pending", "1 open (1 overdue), 0 ended", "they do count among the cases that are step late")
+		"2 applications are pending", "1 open (1 overdue). In this period: 0 done in time, 1 late, 0 cancelled",
+		"they do count among the cases that are step late")
 	act.expect(act.get("dung", "/city"), http.StatusOK, "Nhiệm vụ nội bộ")
 
 	_, headline, _ := strings.Cut(page.text, "<h1>")

@@ -40,5 +40,6 @@ func (c *Case) CountsOn() calendar.Date {
 func (c *Case) WasPendingAfter(day calendar.Date) bool {
 	cal := c.History.Calendar
 	wasReceived := cal.DateOf(c.File.CountsFrom()) <= day
-	return wasReceived && (c.IsPending() || cal.DateOf(c.History.Resolved) > day)
+	resolved := c.History.CountedResolved()
+	return wasReceived && ((c.IsPending() && resolved.IsZero()) || cal.DateOf(resolved) > day)
 }
