@@ -37,6 +37,8 @@ type OpenAnswer struct {
 	Seq    int64
 	kind   journal.Kind // journal.Answered or journal.Explained, which only older editions tell apart
 	Person string
+	// AskedBy is the head whose request the answer closed, or "" if nobody had asked for it.
+	AskedBy string
 }
 
 // applySupervision applies e to the records by which unit heads supervise the case: open reminders and requests for
@@ -110,7 +112,11 @@ func (c *Case) rememberPassers(e *journal.Entry) {
 //   - the officers involved in those problems.
 func (c *Case) addOpenAnswer(e *journal.Entry) {
 	author := cmp.Or(e.For, e.Actor)
+	var askedBy string
 	if e.Kind == journal.Explained || e.Rules.UnitesExplanations() {
+		if request := c.requestTo(author); request != nil {
+			askedBy = request.By
+		}
 		c.endPrompts(journal.Asked, author)
 	}
 
@@ -124,7 +130,7 @@ func (c *Case) addOpenAnswer(e *journal.Entry) {
 	}
 
 	for _, person := range people {
-		answer := OpenAnswer{e.Seq, e.Kind, person}
+		answer := OpenAnswer{e.Seq, e.Kind, person, askedBy}
 		if !slices.Contains(c.Fold.Answers, answer) {
 			c.Fold.Answers = append(c.Fold.Answers, answer)
 		}
@@ -155,10 +161,25 @@ func (f *FoldState) OpenAnswer(seq int64) *OpenAnswer {
 func (c *Case) HasOpenAnswer() bool { return len(c.Fold.Answers) > 0 }
 
 // IsAsked reports whether a unit head has asked officer to explain the case, and officer has yet to do so.
-func (c *Case) IsAsked(officer string) bool {
-	return slices.ContainsFunc(c.Prompts, func(p Prompt) bool {
-		return p.Kind == journal.Asked && p.Officer == officer
-	})
+func (c *Case) IsAsked(officer string) bool { return c.requestTo(officer) != nil }
+
+// requestTo returns the open request for an explanation that was sent to officer, or nil.
+func (c *Case) requestTo(officer string) *Prompt {
+	i := slices.IndexFunc(c.Prompts, func(p Prompt) bool { return p.Kind == journal.Asked && p.Officer == officer })
+	if i < 0 {
+		return nil
+	}
+	return &c.Prompts[i]
+}
+
+// InvolvedIn returns the people who may not review the open answer in journal entry seq, starting with its author.
+func (f *FoldState) InvolvedIn(seq int64) (people []string) {
+	for _, answer := range f.Answers {
+		if answer.Seq == seq {
+			people = append(people, answer.Person)
+		}
+	}
+	return people
 }
 
 // MayRuleOn reports whether the officer may decide if the given unit is to blame for a delay. Only the head of a higher

@@ -77,8 +77,8 @@ func (d *env) authoriseAsk(now time.Time) (string, error) {
 }
 
 // authoriseReview checks that the actor may review an officer's answer, by accepting or returning it. An answer is an
-// explanation of the case, or a response to a detected problem. The actor must supervise the case (see isLeader).
-// Nobody may review an answer that involves them, so the check fails if all the waiting answers involve the actor.
+// explanation of the case, or a response to a detected problem. The actor must supervise the case (see isLeader),
+// and at least one waiting answer must be theirs to review (see reviewable).
 //
 // authoriseReview returns the officer on whose behalf the actor acts, or "".
 func (d *env) authoriseReview(now time.Time) (string, error) {
@@ -90,10 +90,16 @@ func (d *env) authoriseReview(now time.Time) (string, error) {
 	if len(d.c.Fold.Answers) == 0 {
 		return "", d.refuse(casefile.CodeNoSuchTransition, textNoOpenAnswer)
 	}
-	if len(d.reviewable(onBehalfOf)) == 0 {
+	if len(d.impartialAbout(onBehalfOf)) == 0 {
 		return "", d.refuse(casefile.CodeSeparation, textOwnAnswer)
 	}
-	return onBehalfOf, nil
+	if !d.rules().ReviewsFromAbove() {
+		return onBehalfOf, nil
+	}
+
+	// Choose the principal again, because the head of one unit may be the substitute of the author's own head.
+	mayReview := func(head string) bool { return d.isLeader(head) && len(d.reviewable(head)) > 0 }
+	return d.requirePrincipal(now, mayReview, textNotAboveAuthor)
 }
 
 // askable returns the officers whom a unit head may ask to explain their handling of the case, sorted by ID. The head
@@ -146,12 +152,38 @@ func (d *env) defaultAsked() string {
 	return ""
 }
 
-// reviewable returns the entry numbers of the answers that the actor may accept or reject. An answer is an officer's
-// explanation of the case, or a response to a detected problem.
+// reviewable returns the entry numbers of the answers that the actor may accept or return. If the actor is a
+// substitute, onBehalfOf is the absent head.
 //
-// Nobody may review their own answer, or an answer about a problem that involves them. If the actor is a substitute,
-// onBehalfOf is the absent officer, and the rule applies to both.
-func (d *env) reviewable(onBehalfOf string) (seqs []int64) {
+// The reviewer must be impartial, and a head above the answer's author. If no such head could review the answer, any
+// impartial leader of the case may.
+func (d *env) reviewable(onBehalfOf string) []int64 {
+	seqs := d.impartialAbout(onBehalfOf)
+	if !d.rules().ReviewsFromAbove() {
+		return seqs
+	}
+	return slices.DeleteFunc(seqs, func(seq int64) bool {
+		heads := d.headsAboveAuthor(seq)
+		return len(heads) > 0 && !slices.Contains(heads, cmp.Or(onBehalfOf, d.cmd.Actor))
+	})
+}
+
+// headsAboveAuthor returns the heads above the author of the open answer seq who could review it: they supervise the
+// case, have access to it, and are not involved in the answer.
+func (d *env) headsAboveAuthor(seq int64) (heads []string) {
+	involved := d.c.Fold.InvolvedIn(seq)
+	for _, unit := range d.view.Units() {
+		isImpartial := unit.Head != "" && !slices.Contains(involved, unit.Head)
+		if isImpartial && d.worksUnder(involved[0], unit.Head) && d.isLeader(unit.Head) && d.isOpenTo(unit.Head) {
+			heads = append(heads, unit.Head)
+		}
+	}
+	return heads
+}
+
+// impartialAbout returns the entry numbers of the open answers that the actor neither wrote nor is involved in. If the
+// actor is a substitute, onBehalfOf is the absent officer, and the rule applies to both.
+func (d *env) impartialAbout(onBehalfOf string) (seqs []int64) {
 	answers := d.c.Fold.Answers
 	for _, answer := range answers {
 		isOwn := slices.ContainsFunc(answers, func(other casefile.OpenAnswer) bool {
@@ -164,27 +196,26 @@ func (d *env) reviewable(onBehalfOf string) (seqs []int64) {
 	return slices.Compact(seqs) // Answers has one element for each person involved in an answer
 }
 
-// AwaitsReviewBy reports whether an explanation in c is waiting for officer to accept or return it. Any leader of the
-// case may do that, but it is the work of the nearest head over the explanation's author who is not involved, or of
-// that head's substitute.
+// AwaitsReviewBy reports whether an explanation in c is waiting for officer to accept or return it. Any head above
+// its author may do that, but it is the work of the head who asked for it, and of the nearest head over the author who
+// is not involved, or of their substitutes.
 func AwaitsReviewBy(m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, officer string, now time.Time) bool {
 	if !c.HasOpenAnswer() {
 		return false
 	}
 	d := env{m: m, org: org, c: c, cmd: &Command{Actor: officer}}
 	d.setView(now)
-	onBehalfOf, err := d.authoriseLeader(now)
+	onBehalfOf, err := d.authoriseReview(now)
 	if err != nil {
 		return false
 	}
 
 	return slices.ContainsFunc(d.reviewable(onBehalfOf), func(seq int64) bool {
-		var involved []string // the author comes first
-		for _, answer := range c.Fold.Answers {
-			if answer.Seq == seq {
-				involved = append(involved, answer.Person)
-			}
+		if asker := c.Fold.OpenAnswer(seq).AskedBy; asker == officer || asker == cmp.Or(onBehalfOf, officer) {
+			return true
 		}
+
+		involved := c.Fold.InvolvedIn(seq)
 		units := slices.DeleteFunc(d.heldUnits(), func(unit string) bool { return !d.view.IsMember(involved[0], unit) })
 		if len(units) == 0 { // the author has left those units
 			units = d.heldUnits()
@@ -234,8 +265,10 @@ func (d *decider) review(e *journal.Entry, verdict journal.Kind) error {
 		e.Answer = reviewable[0]
 	case d.c.Fold.OpenAnswer(e.Answer) == nil:
 		return d.refuse(casefile.CodeNeeds, textNameTheAnswer, casefile.AnswerName)
-	case !slices.Contains(reviewable, e.Answer):
+	case !slices.Contains(d.impartialAbout(e.For), e.Answer):
 		return d.refuse(casefile.CodeSeparation, textOwnAnswer)
+	case !slices.Contains(reviewable, e.Answer):
+		return d.refuse(casefile.CodeNotYours, textNotAboveAuthor)
 	}
 	return d.emit(e)
 }
@@ -319,4 +352,6 @@ var (
 	textNoOpenAnswer  = i18n.T("no explanation is waiting for review")
 	textNameTheAnswer = i18n.T("give the entry number of an explanation that is waiting for review")
 	textOwnAnswer     = i18n.T("you cannot review your own explanation, or an explanation of a finding that names you")
+
+	textNotAboveAuthor = i18n.T("only a head above the officer who wrote this explanation may accept or return it")
 )

@@ -84,18 +84,23 @@ func isSameRun(a, b *casefile.Case) bool {
 // Without a limit, a unit could explain the loop and then shelve the case indefinitely.
 var loopLifetime = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
-// isInLoop reports whether a unit's delay is already covered by a finding that the unit passed the case back and forth.
-// Such a delay is not reported separately. The two times are the start and the end of the delay.
+// isInLoop reports whether the delay that holder caused from arose to until is already covered by a finding that the
+// case was passed back and forth. Such a delay is not reported separately.
 //
 // A loop covers the delay if all of these hold:
 //
+//   - The loop names holder's unit, or holder. A loop that names one officer hides no colleague's delay.
 //   - The loop had begun when the delay started.
 //   - The case made no progress between the loop's last entry and the start of the delay.
 //   - The delay ended less than loopLifetime after the loop did.
-func (s *search) isInLoop(unit string, arose, until time.Time) bool {
+func (s *search) isInLoop(holder Party, arose, until time.Time) bool {
+	isHolder := func(named Party) bool {
+		isColleague := named.Officer != "" && holder.Officer != "" && named.Officer != holder.Officer
+		return named.Unit == holder.Unit && !isColleague
+	}
 	isEarlierProgress := func(e history.Entry) bool { return e.IsProgress && e.EffectiveAt().Before(arose) }
 	return slices.ContainsFunc(s.loops, func(loop Finding) bool {
-		isParty := slices.ContainsFunc(loop.Parties, func(p Party) bool { return p.Unit == unit })
+		isParty := slices.ContainsFunc(loop.Parties, isHolder)
 		hadBegun := !arose.Before(loop.From)
 		hadEnded := slices.ContainsFunc(s.Entries[loop.Seq:], isEarlierProgress)
 		return isParty && hadBegun && !hadEnded && isWithin(s.Calendar, loopLifetime, loop.To, until)

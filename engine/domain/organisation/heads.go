@@ -155,3 +155,12 @@ func (v *View) IsBelow(officer, head string) bool {
 	}
 	return isBelow && officer != head
 }
+
+// TopAbove returns the id of the highest unit in the tree of the given unit. A dissolved unit counts as its successor.
+// The result is "" if the unit is unknown.
+func (v *View) TopAbove(unit string) (top string) {
+	for u := v.Unit(v.CurrentUnit(unit)); u != nil; u = v.Unit(u.Parent) {
+		top = u.ID
+	}
+	return top
+}

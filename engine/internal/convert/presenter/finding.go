@@ -79,8 +79,8 @@ func (c *Case) FindingsFor(head string) (docs []view.Finding) {
 func (c *Case) recipientsOf(f *finding.Finding) []string {
 	org := c.Organisation()
 	units := f.UnitsToDecideBetween()
-	if len(f.Parties) == 0 && len(units) == 0 { // no unit of this district is involved, so escalate to the top
-		return org.HeadsOver([]string{""}, nil, c.Now)
+	if len(f.Parties) == 0 && len(units) == 0 {
+		units = []string{""}
 	}
 
 	var officers []string
@@ -92,6 +92,14 @@ func (c *Case) recipientsOf(f *finding.Finding) []string {
 		}
 		units = append(units, party.Unit)
 		officers = append(officers, party.Officer)
+	}
+
+	// In place of a unit that this district lacks, escalate to the top of the tree that has the case. The other trees
+	// are separate bodies, such as the fire police.
+	for i, unit := range units {
+		if org.TopAbove(unit) == "" {
+			units[i] = org.TopAbove(cmp.Or(c.File.Assignee.Unit, c.History.ReceivingUnit()))
+		}
 	}
 	return org.HeadsOver(units, officers, c.Now)
 }
