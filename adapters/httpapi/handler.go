@@ -187,7 +187,8 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 }
 
 // applyAsOf lets a request read data as it was at an earlier time, which the client gives in the "at" query parameter.
-// If that parameter is set, applyAsOf switches c.client to that time, or returns an error if the time is malformed.
+// If that parameter is set, applyAsOf switches c.client to that time, or returns an error if the time is malformed or
+// has not come yet.
 //
 // input is the handler's parsed input. Only inputs that embed [wire.AsOfParam] have the "at" parameter.
 func (c *call) applyAsOf(input any) error {
@@ -195,7 +196,11 @@ func (c *call) applyAsOf(input any) error {
 	if !ok || p.AsOf() == "" {
 		return nil
 	}
-	at, err := timetext.ParseAsOf(p.AsOf(), c.zone(c.r.PathValue("district")))
+	now, err := c.engine.Now(c.ctx())
+	if err != nil {
+		return err
+	}
+	at, err := timetext.ParsePast(p.AsOf(), c.zone(c.r.PathValue("district")), now)
 	c.client = c.client.At(at)
 	return err
 }

@@ -32,6 +32,9 @@ func caseOptionsCmd(app *app) *cobra.Command {
 			if err := flags.complete(ctx, s, args[0]); err != nil {
 				return err
 			}
+			if err := s.checkPast(ctx); err != nil {
+				return err
+			}
 			if err := s.resolve(ctx, errs.NounProcedure, engine.Scope{}, &procedure); err != nil {
 				return err
 			}

@@ -160,6 +160,7 @@ func (q *caseQuery) resolve(ctx context.Context, s *session, typed string) (ref 
 	if q.entry > 0 {
 		s.Client = s.AtEntry(ref, int64(q.entry))
 		s.isPast = true
+		s.entry = q.entry
 	}
 	return ref, nil
 }

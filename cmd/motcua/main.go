@@ -43,7 +43,7 @@ usage or input (including errors that procedure lint finds), and 3 if the databa
 		app.Flags(root).Add(&showsVersion, "--version", "flag::Print the version of motcua")
 
 		cli.AddSection(root, app.Tr("Start"), serveCmd(app))
-		cli.AddSection(root, app.Tr("Work"), caseCmd(app))
+		cli.AddSection(root, app.Tr("Work"), caseCmd(app), clockCmd(app))
 		cli.AddSection(root, app.Tr("Define"),
 			procedureCmd(app), catalogueCmd(app), districtCmd(app), calendarCmd(app))
 		cli.AddSection(root, app.Tr("Review"), reportCmd(app), auditCmd(app), eventLogCmd(app))

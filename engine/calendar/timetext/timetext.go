@@ -4,6 +4,7 @@
 package timetext
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -151,6 +152,29 @@ func ParseInstant(s string, at calendar.Zone) (time.Time, error) {
 func ParseAsOf(s string, at calendar.Zone) (time.Time, error) {
 	return ParseBound(s, at, 1, -calendar.Tick)
 }
+
+// ErrFuture is wrapped by the error that [ParsePast] returns for a time that has not come yet.
+var ErrFuture = errors.New("the time has not come yet")
+
+// ParsePast is like [ParseAsOf], but refuses a time that is later than now, because a query would answer it for now.
+// Today's date is accepted, and so is a time less than a minute ahead, as another machine's clock may be.
+func ParsePast(s string, at calendar.Zone, now time.Time) (time.Time, error) {
+	asOf, err := ParseAsOf(s, at)
+	if err != nil {
+		return asOf, err
+	}
+	if date, isDate := at.ParseDate(s); (isDate && date == at.DateOf(now)) || asOf.Sub(now) < time.Minute {
+		return asOf, nil
+	}
+	return time.Time{}, futureError{i18n.T("%s has not come yet: the database's clock shows %s", s, at.Format(now, "{date} 15:04"))}
+}
+
+// futureError is an [ErrFuture] with a translated message.
+type futureError struct{ text i18n.Text }
+
+func (e futureError) Error() string   { return e.text.EN }
+func (e futureError) Text() i18n.Text { return e.text }
+func (futureError) Unwrap() error     { return ErrFuture }
 
 // ParseBound parses the start or the end of a period that a user typed, as in a search filter. It accepts a date and
 // time, like [ParseInstant], or a date alone. An empty string gives the zero time.

@@ -15,7 +15,7 @@ type CaseParam struct {
 // AsOfParam is the "at" query parameter, which asks for data as of another time. Handlers embed it in their input
 // types.
 type AsOfParam struct {
-	At string `query:"at" doc:"As of this time, or the end of this date; defaults to now" example:"2026-12-01"`
+	At string `query:"at" doc:"As of this time, or the end of this date; defaults to now. A later time or date is refused" example:"2026-12-01"`
 }
 
 // AsOf returns p.At. The server uses this method to find the parameter in any input type that embeds AsOfParam.
