@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
@@ -40,7 +41,7 @@ func (ca *caseAudit) refundAct(refund *history.Payment) act {
 	if ca.isAnyInPeriod(refund.Times()) {
 		refunded.amount = -refund.Amount
 	}
-	refunded.row = ca.rowOfEntry(entry, what)
+	refunded.row = ca.rowOfPayment(refund, entry, what)
 	return refunded
 }
 
@@ -60,6 +61,7 @@ func mergeActs(acts []act) (merged []act) {
 		descriptions[next.actKey] = append(descriptions[next.actKey], next.row.What)
 		if i := slices.IndexFunc(merged, func(earlier act) bool { return earlier.actKey == next.actKey }); i >= 0 {
 			merged[i].amount += next.amount
+			merged[i].row.ActedOn = slices.Concat(merged[i].row.ActedOn, next.row.ActedOn, []calendar.Date{next.row.On})
 		} else {
 			merged = append(merged, next)
 		}
@@ -103,8 +105,17 @@ func (ca *caseAudit) paymentAct(payment *history.Payment, change *history.Paymen
 	if ca.isAnyInPeriod(append(payment.Times(), change.Entry.At)) {
 		changed.amount = amount
 	}
-	changed.row = ca.rowOfEntry(change.Entry, what)
+	changed.row = ca.rowOfPayment(payment, change.Entry, what)
 	return changed, true
+}
+
+// rowOfPayment is like [caseAudit.rowOfEntry], but the row also concerns each period that had the payment or refund.
+func (ca *caseAudit) rowOfPayment(payment *history.Payment, entry *journal.Entry, what i18n.Text) auditview.AuditRow {
+	row := ca.rowOfEntry(entry, what)
+	for _, at := range payment.Times() {
+		row.ActedOn = append(row.ActedOn, ca.history.Calendar.DateOf(at))
+	}
+	return row
 }
 
 // voidingActs returns the void in entry if the case had ended, or has a result or a payment. An ending or a payment that

@@ -3,10 +3,13 @@ package replay
 import (
 	"slices"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
@@ -34,9 +37,34 @@ func (ca *caseAudit) noteReady() {
 		ca.minute(result.At), ca.minute(confirmation.StatedReady()), witnesses)
 	row.Reason = string(record.Find(ca.stored.Private, request.Reason))
 	row.On = h.Calendar.DateOf(request.At)
+	row.ActedOn = slices.Compact([]calendar.Date{row.On, h.Calendar.DateOf(confirmation.At)})
 	row.Entry = request.Seq
-	ca.ready.count++
-	ca.ready.list(ca, row)
+	if row.Concerns(ca.verdict.Period) {
+		ca.ready.count++
+		ca.ready.list(ca, row)
+	}
+}
+
+// movedReceiptActs returns the corrections that moved the application's time of receipt into, out of or within a month
+// that had ended, because that month's report may already have been submitted.
+func (ca *caseAudit) movedReceiptActs() (acts []act) {
+	cal := ca.history.Calendar
+	for i := range ca.history.Written() {
+		e := &ca.history.Entries[i]
+		if !e.HasEffect(journal.MovesReceipt) || e.Correction.Supply != 0 || history.IsBacklogReceipt(e.Entry) {
+			continue
+		}
+		from, to := e.Before.Arrived, e.Correction.Stated
+		if view.MonthOf(cal.DateOf(calendar.Earliest(from, to))) == view.MonthOf(cal.DateOf(e.At)) {
+			continue
+		}
+
+		moved := ca.correctionAct(e.Entry, i18n.T("changed a time of receipt in a month that had ended"), nil)
+		moved.isEvidence = true
+		moved.row = ca.rowOfEntry(e.Entry, i18n.T("Receipt moved from %s to %s", ca.minute(from), ca.minute(to)))
+		acts = append(acts, moved)
+	}
+	return mergeActs(acts)
 }
 
 // reportReady adds the district's one finding about the results that were entered late, if it has any.
