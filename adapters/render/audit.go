@@ -22,6 +22,7 @@ type Export struct {
 func auditText(audit auditview.Audit, lang i18n.Lang) string {
 	doc := NewAuditDocument(&audit, audit.Period, lang)
 	p := NewPrinter(lang)
+	p.auditReplay(&audit)
 	p.auditFailure(&audit, doc.Failure)
 	if !hasStopped(&audit) {
 		p.Line("%s\n%s\n", doc.Title, doc.Dateline)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -39,6 +40,7 @@ type auditReplay struct {
 	accepted                []string // --accept: each code excuses the history that one restore from backup has lost
 	calendar                string   // --calendar: a reference against which the districts' calendars are checked
 	ref                     string   // --case: the only case to replay, or ""
+	district, at            string
 	period                  view.Period
 	showsDetails            bool
 }
@@ -49,13 +51,16 @@ func auditReplayCmd(app *app) *cobra.Command {
 		Use:   "replay",
 		Short: app.Tr("Replay all journals and report the first entry that does not match"),
 		Long: app.Tr("Replay every journal and compare the result with the stored data. This shows that the database is\n" +
-			"consistent, but not that its history is the original one.\n\nTo detect history that was rewritten, " +
+			"consistent, but not that its history is the original one.\n\nWith --case, print each entry of that case: " +
+			"who did what and when, the state, holder and due date\nthat followed, and whether deciding the entry " +
+			"again gave the same result.\n\nTo detect history that was rewritten, " +
 			"truncated or backdated, add --checkpoints. The command then also\ncompares the database with the " +
 			"signed checkpoints that the command audit witness has saved.\n\nThe exit status is 1 if anything does not " +
 			"match, or an attachment is missing. It is 4 if a restore lost\ncheckpointed entries and you have not " +
 			"accepted that restore with --accept."),
 		Example: `  motcua audit replay
   motcua audit replay --case 0001
+  motcua audit replay --district north --at 2026-11-30
   motcua audit replay --db audit.db --checkpoints checkpoints`,
 		Args: cobra.NoArgs,
 		RunE: replay.run,
@@ -63,12 +68,14 @@ func auditReplayCmd(app *app) *cobra.Command {
 
 	flags := app.Flags(cmd)
 	flags.Add(&replay.showsDetails, "--details", "Print the whole audit as a document, with a row for each listed case")
-	flags.Add((*string)(&replay.period), "--period PERIOD", "Count and list only the cases received in this period, such as 2026-03 or 2026-Q1")
+	flags.Add((*string)(&replay.period), "--period PERIOD", "Count the cases received in this period, and list what was done in it, such as 2026-03 or 2026-Q1")
 	flags.Add(&replay.checkpointFolder, "--checkpoints FOLDER", "Compare the database with the checkpoints in this folder")
 	flags.Add(&replay.until, "--until TIME", "Ignore checkpoints that the witness received after this time; use this to audit an older backup")
 	flags.Add(&replay.accepted, "--accept CODE", "Accept a database restore that lost checkpointed entries; the audit prints the restore's CODE")
 	flags.Add(&replay.calendar, "--calendar NAME", "Compare the districts' calendars with this built-in calendar or file")
-	flags.Add(&replay.ref, "--case CASE", "Replay only this case; to compare one case with a checkpoint, use audit prove")
+	flags.Add(&replay.ref, "--case CASE", "Replay only this case, and show each entry; to compare one case with a checkpoint, use audit prove")
+	flags.Add(&replay.district, "--district DISTRICT", "Replay only this district")
+	flags.Add(&replay.at, "--at TIME", "Replay only what had been recorded by this time, or by the end of this date")
 	return cmd
 }
 
@@ -84,16 +91,38 @@ func (r *auditReplay) run(cmd *cobra.Command, args []string) error {
 		return cli.BadInput("--case cannot be used with checkpoints; to compare one case with them, use motcua audit prove CASE --checkpoints FOLDER")
 	}
 
-	replayOne := r.query(new(""), func(ctx context.Context, s *session, _ []string) error {
-		return replayCase(ctx, s, r.ref, r.period)
-	})
-	return replayOne(cmd, args)
+	return r.query(&r.at, r.replayCase)(cmd, args)
+}
+
+// scope returns the district's id that --district names, and the time of --at. Each is zero if its flag is not set. An
+// audit without these flags opens no engine, so that it can report damage that would stop one.
+func (r *auditReplay) scope(ctx context.Context) (district string, until time.Time, err error) {
+	if r.district == "" && r.at == "" {
+		return "", until, nil
+	}
+	s, err := r.openAsOf(ctx, r.at)
+	if err != nil {
+		return "", until, err
+	}
+	defer s.close()
+
+	district = r.district
+	s.Client = s.At(time.Time{}) // a district that was created later is not unknown
+	if err := s.within(ctx, &district); err != nil {
+		return "", until, err
+	}
+	until, err = s.pastTime(ctx)
+	return district, until, err
 }
 
 // replayAll audits the whole database and prints the result. It replays every journal, and compares the outcome with
 // the stored data. With --checkpoints, it also compares the database with saved, signed hashes of the logs.
 func (r *auditReplay) replayAll(ctx context.Context) error {
 	checkpoints, err := openCheckpoints(r.checkpointFolder)
+	if err != nil {
+		return err
+	}
+	district, until, err := r.scope(ctx)
 	if err != nil {
 		return err
 	}
@@ -137,6 +166,8 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 		Checkpoints: checkpoints,
 		Calendars:   calendars,
 		Period:      r.period,
+		District:    district,
+		Until:       until,
 		Progress:    func(done, of int64) { bar.Set(int(progressSteps * float64(done) / float64(of))) },
 	})
 	bar.Done()
@@ -236,8 +267,15 @@ func auditFailure(result auditview.Audit) error {
 // progressSteps is the number of steps in an audit's progress bar, which limits how often the bar is redrawn.
 const progressSteps = 1000
 
-func replayCase(ctx context.Context, s *session, ref string, period view.Period) error {
-	result, err := audit.For(s.Client).Audit(ctx, ref, audit.ClientOptions{Period: period})
+func (r *auditReplay) replayCase(ctx context.Context, s *session, _ []string) error {
+	if err := s.within(ctx, &r.district); err != nil {
+		return err
+	}
+	until, err := s.pastTime(ctx)
+	if err != nil {
+		return err
+	}
+	result, err := audit.For(s.Client).Audit(ctx, r.ref, audit.ClientOptions{Period: r.period, Until: until})
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/hex"
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
@@ -30,9 +31,10 @@ type CaseAudit struct {
 	Case string `json:"-"`
 }
 
-// ClientOptions configures [Client.Audit]. Both fields are optional, and have the same meaning as in [Options].
+// ClientOptions configures [Client.Audit]. All fields are optional, and have the same meaning as in [Options].
 type ClientOptions struct {
 	Period   view.Period
+	Until    time.Time // applies only to the audit of one case
 	Progress func(done, of int64)
 }
 
@@ -45,8 +47,8 @@ type ClientOptions struct {
 // after it starts. Confidential cases are always checked, but are included in the counts only if the caller is an
 // auditor.
 //
-// Audit always checks the current data, even if the client is set to a past time. It uses the engine's attachments and
-// calendars, and compares nothing with saved checkpoints.
+// Audit ignores a past time that the client is set to; use [ClientOptions.Until] instead. It uses the engine's
+// attachments and calendars, and compares nothing with saved checkpoints.
 //
 // It needs the right [auth.OpAudit]. It returns [errs.ErrNotFound] if the case does not exist or the caller may not see
 // it.
@@ -82,9 +84,8 @@ func (c *call) auditCase(ctx context.Context, ref string, options ClientOptions)
 	if err != nil {
 		return CaseAudit{}, err
 	}
-	source, live, err := newSource(ctx, c.Source, []string{key.District}, storeaudit.Options{
-		Period: options.Period, Progress: options.Progress, Machines: c.Node.Machines,
-	})
+	settings := storeaudit.Options{Period: options.Period, Progress: options.Progress, Machines: c.Node.Machines}
+	source, live, err := newSource(ctx, c.Source, []string{key.District}, settings)
 	if err != nil {
 		return CaseAudit{}, err
 	}
@@ -94,7 +95,18 @@ func (c *call) auditCase(ctx context.Context, ref string, options ClientOptions)
 		return CaseAudit{}, errmap.NotFound(err, errmap.NoCase(ref))
 	}
 	// The source covers only the case's district, so live[0] holds the end positions of that district's logs.
-	if doc.Audit, err = replay.AuditCase(source, live[0], &row); err != nil {
+	head := live[0]
+	settings.Until = options.Until
+	if !settings.Until.IsZero() {
+		settings.Calendars = c.Config.Calendars
+		if source, head, err = storeaudit.PastCaseSource(ctx, c.Store, c.Node, head, &row, settings); err != nil {
+			return CaseAudit{}, err
+		}
+		if source.LeftOut().Entries == row.Seq {
+			return CaseAudit{}, errs.New(errs.ErrNotFound, "the case %s had not been opened by that time", ref)
+		}
+	}
+	if doc.Audit, err = replay.AuditCase(source, head, &row); err != nil {
 		return CaseAudit{}, errmap.Wrap(err)
 	}
 
@@ -162,8 +174,15 @@ type Options struct {
 	Calendars func(name string) (*calendar.Calendar, error)
 	// Period limits the audit's statistics to the cases that were received in that period. The statistics cover
 	// original due dates, and cases that were passed on without being worked on (buck-passing). Every case is still
-	// checked. An empty or invalid period selects all cases.
+	// checked, and an older case is listed for what was done to it in the period. An empty or invalid period selects all
+	// cases.
 	Period view.Period
+	// District limits the audit to one district, and those that were merged into it.
+	District string
+	// Until limits the audit to what had been recorded by that time, and counts the cases as of then. The stored states,
+	// summaries and personal values describe the present, so they are then not checked. Until cannot be combined with
+	// Checkpoints, which may cover later entries.
+	Until time.Time
 	// Progress is called with the number of steps completed and the total number of steps. Calls are frequent, but
 	// never concurrent. The count may restart at 0 if the store is written to during the audit.
 	Progress func(done, of int64)
@@ -181,6 +200,9 @@ type Options struct {
 func Replay(ctx context.Context, db store.Store, options Options) (auditview.Audit, error) {
 	// Do not wrap a nil archive, because nil tells the audit to skip the checkpoints.
 	checkpoints := options.Checkpoints
+	if checkpoints != nil && !options.Until.IsZero() {
+		return auditview.Audit{}, errs.New(errs.ErrInvalid, "an audit of an earlier time cannot be compared with checkpoints, which may cover later entries; audit the whole history instead")
+	}
 	if checkpoints != nil {
 		checkpoints = callersArchive{checkpoints}
 	}
@@ -189,6 +211,8 @@ func Replay(ctx context.Context, db store.Store, options Options) (auditview.Aud
 		Attachments: options.Attachments,
 		Calendars:   options.Calendars,
 		Period:      options.Period,
+		District:    options.District,
+		Until:       options.Until,
 		Progress:    options.Progress,
 	})
 }

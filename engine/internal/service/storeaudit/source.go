@@ -32,6 +32,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // storeSource implements [replay.Source]: it supplies the data for one audit from a store. It holds a context because
@@ -47,6 +48,9 @@ type storeSource struct {
 	// before is set if the audit assumes that nobody is writing to the store. It holds the log positions at the start
 	// of the audit, so that WillRepeat can detect a write.
 	before *storeProgress
+	// only lists the districts to audit, or is nil for all. leftOut says what only and Options.Until hide.
+	only    []string
+	leftOut auditview.LeftOut
 	// otherConfigLogs is the cache of OtherConfigLog. It maps a district ID to a func() *configlog.State.
 	otherConfigLogs sync.Map
 }
@@ -74,8 +78,11 @@ func (s *storeSource) Districts() ([]store.District, error) {
 	if s.live != nil {
 		return s.live, nil
 	}
-	return s.store.Districts(s.ctx)
+	all, err := s.store.Districts(s.ctx)
+	return s.selected(all), err
 }
+
+func (s *storeSource) LeftOut() auditview.LeftOut { return s.leftOut }
 
 // end returns the positions at which the audit stops reading a district's two logs: the log of journal entries and the
 // configuration log. If the store is in use, these are the lengths of the logs when the audit began, so that later
@@ -154,6 +161,7 @@ func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
 
 		journal := loaded[i].Journal
 		all[i] = replay.StoredCase{Row: rows[i], Journal: journal, Dependents: dependents[i]}
+		all[i].HasMovedOn = !s.options.Until.IsZero() // time alone changes what is stored about a case
 		if n := slices.IndexFunc(journal, func(r store.Record) bool { return r.Position > end }); n >= 0 {
 			all[i].Journal = journal[:n]
 			all[i].HasMovedOn = true
@@ -270,7 +278,10 @@ func (s *storeSource) Compile(all []store.Definition, i int) (*procedure.Machine
 	return catalogue.Compile(all, i)
 }
 
-func (s *storeSource) Clock() (time.Time, bool, error) { return s.store.Now(s.ctx) }
+func (s *storeSource) Clock() (time.Time, bool, error) {
+	now, isVirtual, err := s.store.Now(s.ctx)
+	return calendar.Earliest(now, s.options.Until), isVirtual, err
+}
 
 func (s *storeSource) AttachmentDigest(commitment journal.Commitment) (digest []byte, err error) {
 	if s.options.Attachments == nil {

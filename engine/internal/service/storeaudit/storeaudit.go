@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/checkpoint"
@@ -24,6 +25,8 @@ type Options struct {
 	Attachments store.Attachments
 	Calendars   func(name string) (*calendar.Calendar, error)
 	Period      view.Period
+	District    string
+	Until       time.Time
 	Progress    func(done, of int64)
 
 	// Machines supplies the procedures that an engine has already compiled.
@@ -55,13 +58,21 @@ func Replay(
 	if !isDamaged {
 		source.before = &before
 	}
+	if err := source.limit(); err != nil {
+		return auditview.Audit{}, err
+	}
+	if checkpoints != nil && source.only != nil {
+		checkpoints = districtArchive{checkpoints, source.only}
+	}
+
 	result, err := replay.Audit(source, checkpoints, config)
 	if err != nil {
 		return auditview.Audit{}, errmap.Wrap(err)
 	}
 	// The audit above assumed that nobody was writing to the store. Its result stands if it found no discrepancy, or
 	// one that a concurrent write cannot cause: corrupt data (isDamaged), or history that a restore has lost (IsLost).
-	if isDamaged || result.FirstDiscrepancy == nil || result.IsLost() {
+	// An audit of an earlier time has ignored such writes already.
+	if isDamaged || result.FirstDiscrepancy == nil || result.IsLost() || source.IsLive() {
 		return result, nil
 	}
 
@@ -75,7 +86,7 @@ func Replay(
 		return result, nil
 	}
 
-	source.live = after.logs
+	source.live = source.selected(after.logs)
 	if result, err = replay.Audit(source, checkpoints, config); err != nil {
 		return auditview.Audit{}, errmap.Wrap(err)
 	}
