@@ -10,7 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Verification checks that several databases, such as a database and its backup, have the same catalogue of procedures.
+// Verification checks that the districts of one database, or several databases such as a database and its backup, have
+// the same catalogue of procedures.
+//
 // Call Add or AddUnreadable for each database, and then call Compare once. The exported fields then hold the result.
 type Verification struct {
 	Sources []string `json:"sources"`
@@ -23,6 +25,8 @@ type Verification struct {
 
 	copies   map[string][]VersionCopy // keyed by procedure name
 	readable []string                 // the databases that could be read
+	last     view.Catalogue           // of the last of those databases
+	grid     CatalogueGrid            // empty unless there is only one database
 }
 
 // Add records one database's catalogue of procedures, for [Verification.Compare] to check against the other databases.
@@ -30,6 +34,7 @@ type Verification struct {
 func (v *Verification) Add(source string, c view.Catalogue) {
 	v.Sources = append(v.Sources, source)
 	v.readable = append(v.readable, source)
+	v.last = c
 	if v.copies == nil {
 		v.copies = map[string][]VersionCopy{}
 	}
@@ -69,6 +74,28 @@ func (v *Verification) Compare(lang i18n.Lang) {
 			v.Reworded = append(v.Reworded, name)
 		}
 		v.compareProcedure(name, copies, lang)
+	}
+	if len(v.Sources) == 1 {
+		v.compareDistricts(lang)
+	}
+}
+
+// compareDistricts sets v.grid, and adds a divergence for each procedure that only some of its districts run.
+func (v *Verification) compareDistricts(lang i18n.Lang) {
+	v.grid = NewCatalogueGrid(&v.last, lang)
+	runs := versionsByDistrict(&v.last)
+	for _, row := range v.grid.Rows {
+		var lacking []VersionCopy
+		for district, versions := range sortedByKey(runs) {
+			if versions[row.Procedure] == 0 {
+				lacking = append(lacking, VersionCopy{Source: v.Sources[0], District: district})
+			}
+		}
+		if len(lacking) > 0 {
+			message := i18n.T("some districts do not run it").In(lang)
+			v.Divergences = append(v.Divergences,
+				Divergence{Kind: "absent", Procedure: row.Procedure, Message: message, Copies: lacking})
+		}
 	}
 }
 
@@ -151,6 +178,7 @@ func conflictingCopies(copies []VersionCopy, conflict func(a, b VersionCopy) boo
 //   - "missing": a database lacks the procedure's latest version
 //   - "rules": the same version has different rules in two places
 //   - "version": districts use different versions for new cases
+//   - "absent": in a single database, the districts in Copies do not run a procedure that others do
 //   - "unreadable": a database is corrupt
 type Divergence struct {
 	Kind      string        `json:"kind"`
@@ -172,10 +200,15 @@ type VersionCopy struct {
 }
 
 // verificationText formats the result of comparing the procedure catalogues of several databases. It lists each
-// difference with the versions involved, or says that the catalogues are identical.
+// difference with the versions involved, or says that the catalogues are identical. For a single database with several
+// districts, it prints their grid instead of the differences that the grid shows.
 func verificationText(v Verification, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	for _, divergence := range v.Divergences {
+		isShown := func(row GridRow) bool { return row.Differs && row.Procedure == divergence.Procedure }
+		if slices.ContainsFunc(v.grid.Rows, isShown) {
+			continue
+		}
 		p.Line("%s: %s", cmp.Or(divergence.Procedure, strings.Join(v.Sources, ", ")), divergence.Message)
 		p.Table("  ", 3, p.versionCopyRows(divergence.Copies)...)
 	}
@@ -183,7 +216,9 @@ func verificationText(v Verification, lang i18n.Lang) string {
 		p.Line("%s: %s", name, p.Tr("same rules, but different titles, fees, legal sources or national statuses"))
 	}
 
-	if len(v.Divergences) == 0 && len(v.Reworded) == 0 {
+	if v.grid.Districts > 1 {
+		p.writeGrid(&v.grid)
+	} else if len(v.Divergences) == 0 && len(v.Reworded) == 0 {
 		p.Line("%s", p.Tr("Identical: ")+p.Tr("%d {procedure|procedures}", v.Procedures))
 	}
 	return p.String()

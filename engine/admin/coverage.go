@@ -73,6 +73,8 @@ type survey struct {
 	runBy      map[catalogue.Version]int // how many wards run each version
 	diverging  map[string]bool           // the procedures in which some ward is scheduled to differ
 	vacancies  *vacancyFinder
+
+	versionsInUse map[string]int // by procedure, how many of its versions some district runs
 }
 
 // newSurvey starts a [Coverage] report, which lists how districts differ from their province's configuration. Pass it
@@ -94,6 +96,8 @@ func (c *call) newSurvey(ctx context.Context, all []districtconfig.TitledDistric
 		runBy:      map[catalogue.Version]int{},
 		diverging:  map[string]bool{},
 		vacancies:  c.newVacancyFinder(),
+
+		versionsInUse: map[string]int{},
 	}
 	s.vacancies.leaveAt = now
 	for _, district := range all {
@@ -108,7 +112,6 @@ func (c *call) newSurvey(ctx context.Context, all []districtconfig.TitledDistric
 	if err != nil {
 		return nil, err
 	}
-	inUse := map[string]bool{}
 	for _, listed := range published {
 		s.procedures[listed.Name] = listed.Title
 		runsIt := func(d districtconfig.TitledDistrict) bool { return d.Run(listed.Name).Version == listed.Version }
@@ -121,9 +124,9 @@ func (c *call) newSurvey(ctx context.Context, all []districtconfig.TitledDistric
 			return nil, err
 		}
 		s.vacancies.include(catalogue.Version{Name: listed.Name, Number: listed.Version}, summary.RoleNeeds)
-		inUse[listed.Name] = true
+		s.versionsInUse[listed.Name]++
 	}
-	s.doc.Procedures = len(inUse)
+	s.doc.Procedures = len(s.versionsInUse)
 	return s, nil
 }
 
@@ -141,6 +144,7 @@ func (s *survey) addDistrict(ctx context.Context, meta *configlog.Metadata) erro
 	case !meta.IsMember && len(s.doc.Titles) > 1:
 		if !meta.OnlyOversees {
 			s.add(meta.District, ExceptionIndependent, "", i18n.T("Keeps its own procedures and calendar"))
+			s.compareIndependent(meta)
 		}
 		// There may be thousands of independent districts, and reading their configuration logs takes seconds. That is
 		// too long for a page, but not for the operator, whose exit status must be right.
@@ -162,6 +166,16 @@ func (s *survey) addDistrict(ctx context.Context, meta *configlog.Metadata) erro
 	org := state.Timeline.Latest()
 	runs := func(v catalogue.Version) bool { return org.Version(v.Name) == v.Number }
 	return s.vacancies.search(ctx, meta.District, org, runs)
+}
+
+// compareIndependent adds an exception for each procedure that an independent district runs, if some other district
+// runs another version of it. There is no standard to say which of them is right, so each independent one is listed.
+func (s *survey) compareIndependent(meta *configlog.Metadata) {
+	for name, title := range s.procedures {
+		if version := meta.Run(name).Version; version > 0 && s.versionsInUse[name] > 1 {
+			s.add(meta.District, ExceptionVersion, fmt.Sprintf("%s@%d", name, version), i18n.T("%v, version %d", title, version))
+		}
+	}
 }
 
 // compare records how a member district differs from the procedure versions, calendar and units that its province

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/adapters/internal/web"
@@ -32,6 +33,7 @@ type cataloguePage struct {
 type Row struct {
 	Name, Title, Code, Sector string
 	Version                   int
+	URL                       string // of the procedure's page; set only on the catalogue page
 }
 
 // RowOfRun returns the [Row] for a procedure that a district runs.
@@ -98,6 +100,10 @@ func addCatalogueRows(req *ui.Request, page *cataloguePage, usual map[string]vie
 	rows, page.IsPartial = web.Search(rows, page.Query, Row.Texts)
 	rows, page.Pages = web.PageOf(rows, req.R.URL)
 	for _, row := range rows {
+		row.URL = req.WithChoices("/procedures/" + row.Name)
+		if !req.R.URL.Query().Has("district") { // a chosen district may run another version
+			row.URL = ui.WithParam(row.URL, "version", strconv.Itoa(row.Version))
+		}
 		if _, isOther := usual[row.Name]; isOther {
 			page.Others = append(page.Others, row)
 		} else {

@@ -13,12 +13,12 @@ import (
 	"github.com/motcua/motcua/engine/view/alphabet"
 )
 
-// coveragePage is the template data for the page that compares a province's wards. The page says which procedures are
-// identical in all wards, and then lists the differences.
+// coveragePage is the template data for the page that compares a province's wards. The page lists the differences,
+// and then shows the version of each procedure in each ward.
 type coveragePage struct {
 	ui.Layout
 	Headline                       string
-	Common                         shortList // the procedures that all wards run in the same version
+	Grid                           render.CatalogueGrid
 	Verdict                        string
 	Wards, Procedures              int
 	Exceptions, Vacancies, Classes []coverageRow
@@ -53,16 +53,22 @@ func titlesOf(lang i18n.Lang, districts []string, titles map[string]string) (lis
 	return list
 }
 
-// ShowCoverage serves the page that compares a province's wards. The page says which procedures are identical in all
-// wards, and then lists the wards that differ and the roles that lack staff. It also lists the wards in each class, a
-// category such as "remote" that can have different time limits.
+// ShowCoverage serves the page that compares a province's wards. The page lists the wards that differ and the roles
+// that lack staff, and shows the grid of procedures and districts. It also lists the wards in each class, a category
+// such as "remote" that can have different time limits.
 func ShowCoverage(req *ui.Request) error {
 	doc, err := admin.For(req.Client).Coverage(req.Ctx())
 	if err != nil {
 		return err
 	}
 
+	all, err := req.Client.Procedures(req.Ctx())
+	if err != nil {
+		return err
+	}
+
 	page := coveragePage{
+		Grid:       render.NewCatalogueGrid(&all, req.Lang),
 		Layout:     req.NewLayout(req.Tr("Procedures across districts"), "/coverage"),
 		Verdict:    render.CoverageVerdict(doc, req.Lang),
 		Wards:      doc.Wards,
@@ -70,12 +76,12 @@ func ShowCoverage(req *ui.Request) error {
 		Exceptions: exceptionRows(req, &doc),
 	}
 	page.Headline = page.Verdict
-	if hasCommonCatalogue(&doc) {
-		page.Common = slices.SortedFunc(slices.Values(doc.Common), alphabet.Order(req.Lang))
-		if len(doc.Exceptions) > 0 && len(doc.Vacancies) == 0 {
-			page.Headline = req.Tr("%d {procedure is|procedures are} identical in all %d wards.",
-				len(doc.Common), doc.Wards)
-		}
+	switch {
+	case len(doc.Vacancies) > 0:
+	case hasCommonCatalogue(&doc) && len(doc.Exceptions) > 0:
+		page.Headline = req.Tr("%d {procedure is|procedures are} identical in all %d wards.", len(doc.Common), doc.Wards)
+	case doc.Wards == 0 && page.Grid.Districts > 1 && len(all.Missing) == 0:
+		page.Headline = page.Grid.Verdict(req.Lang)
 	}
 
 	for _, vacancy := range doc.Vacancies {

@@ -17,6 +17,7 @@ import (
 type measuredDistrict struct {
 	id, title string
 	version   int
+	figures   *report.DistrictCount // of the procedure in the page's period; nil if there is nothing to compare
 }
 
 // measuredDistricts returns the districts for which the named procedure's diagram can show statistics, sorted by title.
@@ -27,7 +28,7 @@ func measuredDistricts(req *ui.Request, all *view.Catalogue, name string) (list 
 		}
 		for _, id := range version.Districts {
 			if req.Can(auth.OpReport, id) {
-				list = append(list, measuredDistrict{id, cmp.Or(all.Titles[id], id), version.Version})
+				list = append(list, measuredDistrict{id: id, title: cmp.Or(all.Titles[id], id), version: version.Version})
 			}
 		}
 	}
@@ -35,14 +36,43 @@ func measuredDistricts(req *ui.Request, all *view.Catalogue, name string) (list 
 	return list
 }
 
+// compareDistricts sets the figures of the named procedure in each of measured, for the period in the URL. It does
+// nothing unless there are several districts.
+func compareDistricts(req *ui.Request, measured []measuredDistrict, name string) error {
+	if len(measured) < 2 {
+		return nil
+	}
+	query := report.OverviewQuery{Period: view.Period(req.R.URL.Query().Get("period")), OnlyProcedure: name}
+	city, err := report.For(req.Client.InDistrict("")).Overview(req.Ctx(), query)
+	if err != nil {
+		return err
+	}
+
+	for _, figures := range city.Districts {
+		if i := slices.IndexFunc(measured, func(d measuredDistrict) bool { return d.id == figures.District }); i >= 0 {
+			measured[i].figures = &figures
+		}
+	}
+	return nil
+}
+
+// cases returns how many of the procedure's cases the district received or counted in the page's period.
+func (d measuredDistrict) cases() int {
+	if d.figures == nil {
+		return 0
+	}
+	return max(d.figures.Received, d.figures.Due())
+}
+
 // chosenDistrict returns the id of the district that the URL parameter "district" names. The default is the user's own.
-// If that does not run the procedure, as a province does not, it is the first of measured that runs version, or any
-// version if that is 0.
+// If that does not run the procedure, as a province does not, it is the one of measured that has the most cases, among
+// those that run version. A version of 0 admits them all.
 func chosenDistrict(req *ui.Request, measured []measuredDistrict, name string, version int) string {
 	district := req.User.District
-	i := slices.IndexFunc(measured, func(d measuredDistrict) bool { return version == 0 || d.version == version })
-	if i >= 0 && req.Home.Runs(name).Version == 0 {
-		district = measured[i].id
+	runsOther := func(d measuredDistrict) bool { return version != 0 && d.version != version }
+	candidates := slices.DeleteFunc(slices.Clone(measured), runsOther)
+	if len(candidates) > 0 && req.Home.Runs(name).Version == 0 {
+		district = slices.MaxFunc(candidates, func(a, b measuredDistrict) int { return a.cases() - b.cases() }).id
 	}
 	return cmp.Or(req.R.URL.Query().Get("district"), district)
 }
