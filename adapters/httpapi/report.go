@@ -26,7 +26,7 @@ func (c *call) showOverview(
 		Period   string `query:"period" maxLength:"18" doc:"The month, quarter or year to count, or a week such as 2026-W50 or a range such as 2026-W38..2026-W50; defaults to the last four weeks" example:"2026-Q4"`
 	},
 ) (doc report.City, err error) {
-	query := report.OverviewQuery{Period: view.Period(in.Period)}
+	query := report.OverviewQuery{Period: view.Period(in.Period), Changes: true}
 	return report.For(c.client.InDistrict(in.District)).Overview(c.ctx(), query)
 }
 

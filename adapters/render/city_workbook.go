@@ -10,7 +10,6 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/alphabet"
 )
 
@@ -22,6 +21,9 @@ import (
 //   - For a single district, the workload of each unit and officer. For several districts, a comparison of the
 //     districts.
 //   - The steps that are bottlenecks.
+//   - For a past time, the cases that have since entered or left the counts.
+//
+// Every printed page says which time it describes.
 //
 // It returns an error if writing fails, or if a sheet has more rows than Excel allows.
 func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
@@ -36,6 +38,12 @@ func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
 		sheets = append(sheets, p.districtSheet(&v))
 	}
 	sheets = append(sheets, p.bottleneckSheet(&v))
+	if changes := NewChangesDocument(&v, lang); changes != nil {
+		sheets = append(sheets, p.changesSheet(changes))
+	}
+	for i := range sheets {
+		sheets[i].footer = p.Tr("As of %s", FormatAsOf(v.Until, v.Zone))
+	}
 	return writeWorkbook(out, func(book *excelize.File) error { return addFigures(book, sheets) })
 }
 
@@ -50,7 +58,7 @@ func (p *Printer) totalSheet(city *report.City) sheet {
 		nil,
 		{p.Tr("Step late"), sum.StepLate},
 		{p.Tr("In a loop"), sum.Looping},
-		{p.Tr("As of ") + view.FormatTime(city.Until, city.Zone)},
+		{p.Tr("As of ") + FormatAsOf(city.Until, city.Zone)},
 	}
 	if city.Behind > 0 {
 		totals.rows = append(totals.rows, []any{p.Tr("These figures do not yet include %d recent journal {entry|entries}", city.Behind)})

@@ -20,6 +20,8 @@ type sheet struct {
 	name string
 	rows [][]any
 	bold map[int]bool // the indexes of the rows to set in bold, such as totals
+
+	footer string // printed on each page, unless it is ""
 }
 
 // workbookFont is the typeface of every cell.
@@ -132,6 +134,11 @@ func addFigures(book *excelize.File, sheets []sheet) (err error) {
 		stream, err := startSheet(book, i, s.name)
 		if err != nil {
 			return err
+		}
+		if s.footer != "" { // the stream writes the footer when it is flushed
+			if err := book.SetHeaderFooter(s.name, &excelize.HeaderFooterOptions{OddFooter: "&L" + s.footer}); err != nil {
+				return err
+			}
 		}
 		if err := s.write(stream, styles); err != nil {
 			return err

@@ -10,7 +10,7 @@ import (
 )
 
 func reportOverviewCmd(app *app) *cobra.Command {
-	var query report.OverviewQuery
+	query := report.OverviewQuery{Changes: true}
 	var district, at string
 	format := "text"
 	cmd := &cobra.Command{
@@ -20,8 +20,10 @@ func reportOverviewCmd(app *app) *cobra.Command {
 			"late case counts on the day when it first missed its due date. Any other case counts on the day\nwhen " +
 			"it got its result or ended.\n\nThe Excel workbook of one district also contains the statutory report, " +
 			"and a row for each case.\nTo see the cases behind a figure, run motcua case list with --received-in, " +
-			"--on-time-in, --missed-in,\n--passed-in, --overrun-in or --result-overdue."),
-		Example: "  motcua report overview --db city.db\n  motcua report overview --period 2026-W50\n  motcua report overview --period 2026-Q4 --format xlsx > quy-4.xlsx",
+			"--on-time-in, --missed-in,\n--passed-in, --overrun-in or --result-overdue.\n\nWith --at, show the period as it " +
+			"was reported then, and list each case that has since entered or\nleft the counts, with the action that " +
+			"moved it."),
+		Example: "  motcua report overview --db city.db\n  motcua report overview --period 2026-11 --at 2026-12-01\n  motcua report overview --period 2026-Q4 --format xlsx > quy-4.xlsx",
 		Args:    cobra.NoArgs,
 		RunE: app.query(&at, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {

@@ -348,6 +348,16 @@ func (s *State) Calendar(version string) *calendar.Calendar {
 	return nil
 }
 
+// CalendarAuthor returns [Record.By] of the latest record of the calendar with the given version, or "" if there is none.
+func (s *State) CalendarAuthor(version string) string {
+	for _, change := range slices.Backward(s.calendars) {
+		if change.calendar.Version() == version {
+			return change.by
+		}
+	}
+	return ""
+}
+
 // CalendarAt returns the calendar in force at the given time, which is the last calendar recorded strictly before that
 // time. It returns nil if there is none.
 func (s *State) CalendarAt(instant time.Time) *calendar.Calendar {

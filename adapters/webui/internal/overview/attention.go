@@ -36,7 +36,7 @@ func (b *overviewBuilder) attentionRows() ([]attentionRow, error) {
 
 	// Query the cases, because the report lacks the applicants' names and the commands that the user can send.
 	query := view.Query{IDs: ids, Applicants: true, Details: true}
-	found, err := caselist.FindCases(b.Request, b.Client.InDistrict(b.district.District), query)
+	found, err := caselist.FindCases(b.Request, b.client.InDistrict(b.district.District), query)
 	if err != nil {
 		return nil, err
 	}
@@ -52,19 +52,24 @@ func (b *overviewBuilder) attentionRows() ([]attentionRow, error) {
 }
 
 func (b *overviewBuilder) attentionRow(c *report.AttentionCase, listed *view.ListedCase) attentionRow {
-	return attentionRow{
-		Case:       c,
-		Tone:       caselist.NewRow(b.Request, listed).Tone,
-		Tags:       caselist.LoopTags(b.Request, &c.Case),
-		Time:       c.Status.Headline.In(b.Lang),
-		Due:        c.Status.Due.In(b.Lang),
-		Since:      c.Zone.FormatDate(c.Since),
-		URL:        ui.CaseURL(c.Number),
-		Name:       cmp.Or(listed.Applicant, c.Number),
-		Title:      ui.ShortTitle(c.Heading()),
-		Reminder:   b.reminder(listed),
-		Transition: b.followUpButton(listed),
+	then := *b.Request
+	then.Now = b.doc.Until
+	row := attentionRow{
+		Case:     c,
+		Tone:     caselist.NewRow(&then, listed).Tone,
+		Tags:     caselist.LoopTags(b.Request, &c.Case),
+		Time:     c.Status.Headline.In(b.Lang),
+		Due:      c.Status.Due.In(b.Lang),
+		Since:    c.Zone.FormatDate(c.Since),
+		URL:      b.asOf(ui.CaseURL(c.Number)),
+		Name:     cmp.Or(listed.Applicant, c.Number),
+		Title:    ui.ShortTitle(c.Heading()),
+		Reminder: b.reminder(listed),
 	}
+	if b.at == "" { // nothing can be done in the past
+		row.Transition = b.followUpButton(listed)
+	}
+	return row
 }
 
 // reminder returns the note about reminders for a case. The note says who reminded the assignee and when, or
