@@ -42,11 +42,12 @@ func districtShowCmd(app *app) *cobra.Command {
 		Example: "  motcua district show phuong-hoan-kiem",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: app.query(&at, func(ctx context.Context, s *session, names []string) error {
-			// Without an argument, show all districts.
+			var district string // without an argument, show all districts
 			if len(names) > 0 {
-				if err := s.within(ctx, &names[0]); err != nil {
-					return err
-				}
+				district = names[0]
+			}
+			if err := s.within(ctx, &district); err != nil {
+				return err
 			}
 
 			doc, err := s.Districts(ctx)

@@ -4,7 +4,7 @@
 # Write a text as “Vietnamese | English”, or once for both languages. Quote a text that has a comma, colon or bracket.
 language: 1                  # version of the file format
 district: NAME               # the district's id, which never changes
-title: Phường Mẫu | Sample ward
+title: "NAME"
 calendar: CALENDAR           # a built-in calendar (vietnam, weekdays), or a calendar file in the same folder
 # sessions:                  # Saturday hours are counter hours: applicants see them, but they do not count towards time limits
 #   - {days: sat, hours: ["08:00-12:00"]}

@@ -3,7 +3,7 @@
 # Lời viết “tiếng Việt | tiếng Anh” hoặc chỉ một thứ tiếng; trong ngoặc kép nếu có dấu phẩy, hai chấm hay ngoặc.
 language: 1                  # phiên bản ngôn ngữ
 district: NAME               # mã, không đổi về sau
-title: Phường Mẫu | Sample ward
+title: "NAME"
 calendar: CALENDAR           # lịch kèm theo (vietnam, weekdays), hoặc tệp lịch bên cạnh
 # sessions:                  # giờ thứ Bảy là giờ trực một cửa: người nộp xem được, nhưng không tính vào thời hạn giải quyết
 #   - {days: sat, hours: ["08:00-12:00"]}

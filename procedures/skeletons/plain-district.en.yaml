@@ -3,7 +3,7 @@
 # Quote a text that has a comma, colon or bracket.
 language: 1                  # version of the file format
 district: NAME               # the district's id, which never changes
-title: Sample council
+title: "NAME"
 calendar: CALENDAR           # a built-in calendar, or a calendar file in the same folder
 # sessions:                  # Saturday hours are counter hours: applicants see them, but they do not count towards time limits
 #   - {days: sat, hours: ["09:00-12:00"]}

@@ -14,7 +14,7 @@ func TestStateAtAnotherOfficeWaitsOnlyForPlainManualAnswer(t *testing.T) {
 		{"an agency as well", func(l *licence) {
 			l.check.Agency = someText
 		}, "C04 states.check.agency\nC04 states.check.at"},
-		{"a lack of transitions is reported once", func(l *licence) { l.check.Transitions = nil }, "C06 states.check"},
+		{"a lack of transitions is reported once", func(l *licence) { l.check.Transitions = nil }, "C06 states.check [transitions]"},
 		{"the assignee is named", func(l *licence) { l.pass.By = []string{ByAssignee} }, ""},
 		{"only an automatic transition", func(l *licence) {
 			l.pass.After = &Trigger{Kind: TriggerExpiry}

@@ -98,17 +98,24 @@ func (c *compiler) checkOpenState(path string, state *StateDef) {
 func (c *compiler) checkRequiredKeys(path string, state *StateDef) {
 	// A "waits_for" or "at" key makes this a waiting state, even if the parser could not read the key's value.
 	waits := state.waits() || c.isUnreadable(path+".waits_for") || c.isUnreadable(path+".at")
-	isUnstatedWait := waits && c.isMissing(path+".within", state.Within.isSet())
-	lacksKey := isUnstatedWait ||
-		c.isMissing(path+".owner", state.Owner != "") ||
-		c.isMissing(path+".duty", !state.Duty.IsZero()) ||
-		c.isMissing(path+".transitions", len(state.Transitions) > 0)
+	var lacking []string
+	require := func(key string, isSet bool) {
+		if c.isMissing(path+"."+key, isSet) {
+			lacking = append(lacking, key)
+		}
+	}
+	require("owner", state.Owner != "")
+	require("duty", !state.Duty.IsZero())
+	require("transitions", len(state.Transitions) > 0)
+	if waits || len(lacking) > 0 { // otherwise C07 explains the missing limit
+		require("within", state.Within.isSet())
+	}
 
 	// An "outcome" key that the parser could not read was meant to make the state final. A final state needs none of
 	// these keys, so do not report them as missing.
-	isIncomplete := lacksKey && !c.isUnreadable(path+".outcome")
+	isIncomplete := len(lacking) > 0 && !c.isUnreadable(path+".outcome")
 	if isIncomplete {
-		c.addError("C06", path)
+		c.addError("C06", path, strings.Join(lacking, ", "))
 	}
 
 	// The rest applies to a state without a limit, which is valid only for a wait that gives a reason.

@@ -11,14 +11,14 @@ import (
 
 func TestCompileReportsInvalidStates(t *testing.T) {
 	runDiagnostics(t, []diagnosticCase{
-		{"neither open nor final", func(d *Definition) { d.stateDef("granted").Outcome = "" }, `C06 states.granted`},
+		{"neither open nor final", func(d *Definition) { d.stateDef("granted").Outcome = "" }, `C06 states.granted [owner, duty, transitions, within]`},
 		{"both open and final", func(d *Definition) { d.stateDef("collect").Outcome = Done }, `C06 states.collect`},
-		{"no owner", func(d *Definition) { d.stateDef("sign").Owner = "" }, `C06 states.sign`},
-		{"no duty", func(d *Definition) { d.stateDef("sign").Duty = i18n.Text{} }, `C06 states.sign`},
-		{"no moves", func(d *Definition) { d.stateDef("collect").Transitions = nil }, `C06 states.collect`},
+		{"no owner", func(d *Definition) { d.stateDef("sign").Owner = "" }, `C06 states.sign [owner]`},
+		{"no duty", func(d *Definition) { d.stateDef("sign").Duty = i18n.Text{} }, `C06 states.sign [duty]`},
+		{"no moves", func(d *Definition) { d.stateDef("collect").Transitions = nil }, `C06 states.collect [transitions]`},
 		{"an office without a limit", func(d *Definition) { d.stateDef("sign").Within = BudgetDef{} }, `C07 states.sign.within`},
 		{"an office with words for a limit", func(d *Definition) { d.stateDef("sign").Within = BudgetDef{Reason: t2("soon")} }, `C07 states.sign.within`},
-		{"a wait without a limit or words", func(d *Definition) { d.stateDef("collect").Within = BudgetDef{} }, `C06 states.collect`},
+		{"a wait without a limit or words", func(d *Definition) { d.stateDef("collect").Within = BudgetDef{} }, `C06 states.collect [within]`},
 		{
 			"waiting for somebody else",
 			func(d *Definition) { d.stateDef("collect").WaitsFor = "weather" },

@@ -79,7 +79,7 @@ func TestCalendarReportsAllDiagnosticsWithLines(t *testing.T) {
 		{"offset:", "ofset:", "office.yaml:5:1 ofset: C01 ", ""},
 		{`offset: "+01:00"`, "", "office.yaml:1:1 zone: C04 give either a time zone", ""},
 		{"offset:", "zone: Europe/Paris\noffset:", "office.yaml:5:1 zone: C04 give either a time zone", ""},
-		{`offset: "+01:00"`, "zone: Europe/Londn", "office.yaml:5:1 zone: C04 “Europe/Londn” is missing or not a valid value here; expected the IANA name", ""},
+		{`offset: "+01:00"`, "zone: Europe/Londn", "office.yaml:5:1 zone: C04 “Europe/Londn” is not valid here; expected the IANA name", ""},
 		{`offset: "+01:00"`, "zone: Local", "office.yaml:5:1 zone: C04 “Local”", ""},
 		{"offset: \"+01:00\"\nfrom: \"2026", "zone: Africa/Monrovia\nfrom: \"1970", "office.yaml:6:1 from: C04 on the calendar's first date, the time zone's offset from UTC was not a whole number of minutes", ""},
 		{
@@ -93,7 +93,7 @@ func TestCalendarReportsAllDiagnosticsWithLines(t *testing.T) {
 		{
 			"\"+01:00\"",
 			"\"1\"",
-			"office.yaml:5:1 offset: C04 “1” is missing or not a valid value here; expected the offset from UTC",
+			"office.yaml:5:1 offset: C04 “1” is not valid here; expected the offset from UTC",
 			"office.yaml:5:1 offset: C04 “1” không hợp lệ ở đây; cần độ lệch với UTC",
 		},
 		{"\"2026-12-31\"", "\"2026-02-30\"", "office.yaml:7:1 to: C04 “2026-02-30”", ""},

@@ -154,7 +154,7 @@ func (p *Parsed) Compile(
 // locate adds to f the name of the file, and the line and column of f.Path.
 func (p *Parsed) locate(file string, f procedure.Diagnostic) Diagnostic {
 	pos := p.reader.positions.At(f.Path)
-	return Diagnostic{File: file, Line: pos.Line, Col: pos.Col, Diagnostic: f}
+	return Diagnostic{File: file, Line: pos.Line, Col: pos.Col, Diagnostic: p.reader.withCause(f)}
 }
 
 // Parse parses a procedure's YAML file without compiling it. It returns the definition, the line and column of each

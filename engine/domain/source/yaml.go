@@ -316,9 +316,25 @@ func (r *reader) addErrorAt(pos Position, code, path string, args ...string) *Di
 	code, cause, _ := strings.Cut(code, " ")
 	r.diagnostics = append(r.diagnostics, Diagnostic{
 		File: r.file, Line: max(pos.Line, 1), Col: max(pos.Col, 1),
-		Diagnostic: procedure.Diagnostic{Code: code, Cause: cause, Path: path, Args: args},
+		Diagnostic: r.withCause(procedure.Diagnostic{Code: code, Cause: cause, Path: path, Args: args}),
 	})
 	return &r.diagnostics[len(r.diagnostics)-1]
+}
+
+// withCause makes an error C04 say whether the value is missing or invalid, which only the file can tell. Any other
+// diagnostic is returned unchanged.
+func (r *reader) withCause(f procedure.Diagnostic) procedure.Diagnostic {
+	if f.Code != "C04" || f.Cause != "" || len(f.Args) == 0 {
+		return f
+	}
+
+	// An error about a missing key quotes that key. Any other error may have a path that only the compiler knows.
+	_, isWritten := r.positions[f.Path]
+	f.Cause = "invalid"
+	if !isWritten && strings.HasSuffix("."+f.Path, "."+f.Args[0]) {
+		f.Cause = "missing"
+	}
+	return f
 }
 
 // addError is like [reader.addErrorAt], but looks up the position of the YAML key at path.
