@@ -12,9 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A finding that still awaits an explanation is not ready. The unit's own report shows it, but the district's report
-// only counts it.
-func TestFindingAwaitingExplanationIsListedInUnitReportButNotInDistrictReport(t *testing.T) {
+func TestFindingAwaitingExplanationIsListedAndMarkedAsNew(t *testing.T) {
 	idle := func(message string, seconds float64, isReady bool) report.CaseFinding {
 		return report.CaseFinding{Ready: isReady, Finding: view.Finding{
 			Indicator: "idle", Family: finding.Delay, Title: "Idle", Severity: finding.Warning, Message: message, WorkingSeconds: seconds,
@@ -24,20 +22,10 @@ func TestFindingAwaitingExplanationIsListedInUnitReportButNotInDistrictReport(t 
 		Indicators: new("x"), Zone: calendar.Vietnam.Zone(),
 		Findings: []report.CaseFinding{idle("short", 60, true), idle("long", 120, true), idle("fresh", 180, false)},
 	}
-	for _, c := range []struct {
-		query report.ReportQuery
-		want  string
-	}{
-		{report.ReportQuery{}, "Delay: Idle (2, warning)\n    long\n"},
-		{report.ReportQuery{}, "1 finding is not listed yet"},
-		{report.ReportQuery{Unit: "south"}, "Delay: Idle (3, warning)\n    fresh\n"},
-		{report.ReportQuery{All: true}, "Delay: Idle (3, warning)\n    fresh\n"},
-	} {
-		c.query.Top = 3
-		text := Text(report.Report{Districts: []report.DistrictReport{d}, Query: c.query}, i18n.EN)
-		if !strings.Contains(text, c.want) {
-			t.Errorf("%+v lacks %q:\n%s", c.query, c.want, text)
-		}
+	text := Text(report.Report{Districts: []report.DistrictReport{d}, Query: report.ReportQuery{Top: 3}}, i18n.EN)
+	isMarked := strings.Contains(text, "lost 3 min; new, and awaiting an explanation\n    long\n")
+	if !isMarked || strings.Count(text, "awaiting") != 1 {
+		t.Errorf("only the fresh finding should be marked:\n%s", text)
 	}
 }
 
