@@ -162,14 +162,14 @@ func TestTimelineFactsListHoursPerUnitReturnsDueDateAndEachStepAsText(t *testing
 	want := []string{
 		"Một cửa accounts for 4 h",
 		"Tổ Hạ tầng accounts for 28 h",
-		"Tổ Kinh tế accounts for 44 h: 28 h charged",
+		"Tổ Kinh tế accounts for 44 h: 28 h of delay",
 		"Passed back and forth: 2 returns, from 12:00 Thursday 3 Dec to 17:00 Friday 11 Dec",
-		"Result due 17:00 10 Dec",
+		"Result due 10/12/2026 17:00",
 		"Một cửa: Tiếp nhận, 4 h, from 08:00 Tuesday 1 Dec to 12:00 Tuesday 1 Dec",
 		"Tổ Hạ tầng: Thẩm định, 16 h, from 12:00 Tuesday 1 Dec to 12:00 Thursday 3 Dec",
 		"Tổ Kinh tế: Kiểm tra, 4 h, from 12:00 Thursday 3 Dec to 17:00 Thursday 3 Dec",
 		"Sent back to Tổ Hạ tầng: Thẩm định, 8 h, from 17:00 Thursday 3 Dec to 17:00 Friday 4 Dec",
-		"Tổ Kinh tế: Kiểm tra, 40 h, from 17:00 Friday 4 Dec to 17:00 Friday 11 Dec; charged from 13:00 Tuesday 8 Dec",
+		"Tổ Kinh tế: Kiểm tra, 40 h, from 17:00 Friday 4 Dec to 17:00 Friday 11 Dec; counted as delay from 13:00 Tuesday 8 Dec",
 		"Sent back to Tổ Hạ tầng: Thẩm định, 4 h, from 17:00 Friday 11 Dec to 12:00 Monday 14 Dec",
 	}
 	if diff := cmp.Diff(want, facts); diff != "" {

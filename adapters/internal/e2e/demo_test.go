@@ -24,12 +24,13 @@ func TestDemoInABrowserShowsOverdueCaseInBothLanguagesAndScreensOfEachStaffRole(
 	// At 09:00 on Friday, all of Thursday's eight hours and one more have passed.
 	for lang, story := range map[i18n.Lang][]string{
 		i18n.EN: {
-			"Trần Thị Mai’s application was sent back 3 times and is overdue.", "Trần Văn Sang", "Wednesday 9 Dec",
-			"Overdue by 9 h", "Leaders of the Committee:",
+			"Trần Thị Mai’s application is late by 9 h of working time.",
+			"Lê Mạnh Cường (Leaders of the Committee) caused all of the delay.", "Not my job",
+			"after keeping it for 2 working days", "Delay: time past a step's limit", "Trần Văn Sang", "09/12/2026 17:00",
 		},
 		i18n.VI: {
-			"Hồ sơ của Trần Thị Mai bị trả lại 3 lần và đã quá hạn.", "Trần Văn Sang", "09/12", "Quá hạn 9 giờ",
-			"Lãnh đạo Ủy ban nhân dân:",
+			"Hồ sơ của Trần Thị Mai đã trễ hạn 9 giờ làm việc.",
+			"Toàn bộ sự chậm trễ là do Lê Mạnh Cường (Lãnh đạo Ủy ban nhân dân).", "Trần Văn Sang", "09/12/2026 17:00",
 		},
 	} {
 		t.Run("measures in "+string(lang), func(t *testing.T) { testDemoMeasures(t, site, lang, story) })

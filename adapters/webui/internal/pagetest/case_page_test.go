@@ -23,11 +23,11 @@ func TestCasePageDistinguishesLateStepFromOverdueCase(t *testing.T) {
 
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
 	facts := p.get("an", address).section("do")
-	p.expect(facts, http.StatusOK, `class="warning">Chậm bước `, "17:00 thứ tư 18/11", "<b>Còn ", "17:00 thứ hai 23/11")
+	p.expect(facts, http.StatusOK, `class="warning">Chậm bước `, "18/11/2026 17:00", "<b>Còn ", "23/11/2026 17:00")
 	p.expectNone(facts, "Quá hạn", "danger")
 
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 9)))
-	p.expect(p.get("an", address).section("do"), http.StatusOK, `class="danger">Quá hạn `, "17:00 thứ hai 23/11")
+	p.expect(p.get("an", address).section("do"), http.StatusOK, `class="danger">Quá hạn `, "23/11/2026 17:00")
 	p.expect(p.get("an", address+"?history"), http.StatusOK, `23/11</b>, <b class="danger">quá hạn `, `18/11</b>, <b class="warning">chậm bước`)
 	p.expectNone(p.get("an", address).section("latest"), "tự động")
 }

@@ -89,11 +89,11 @@ func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
 		"<h2>Đến nay trễ hạn 2 giờ làm việc</h2>", "<b>Phạm Chi (Lãnh đạo): vượt 27 giờ.</b>",
 		`class="timeline is-overdue"`,
-		"<li>Lãnh đạo chiếm 42 giờ: bị tính 27 giờ</li>",
+		"<li>Lãnh đạo chiếm 42 giờ: gây chậm 27 giờ</li>",
 		"<li>Chuyển qua chuyển lại: 3 lần trả lại", `<a href="/cases/`+number+`?entry=2"><title>Lãnh đạo: Ký, 1 giờ`)
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "Hạn trả kết quả đến trước. Hạn riêng của bước này")
 	act.expect(act.getInEnglish("an", "/cases/"+number), http.StatusOK,
-		"Sent the case back, and it came back unchanged (2 h); missed their own due date (25 h).", ">Charged</text>",
+		"Sent the case back, and it came back unchanged (2 h); missed their own due date (25 h).", ">Delay</text>",
 		"Steps ran 27 h over their limits. Other steps did not use all their time, so the case is only 2 h late.")
 
 	// A week later, a list counts days, but the case's page still has only one measure.

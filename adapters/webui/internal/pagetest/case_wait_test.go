@@ -58,7 +58,7 @@ func TestPublicPostingStepShowsWhenItCanBeEnded(t *testing.T) {
 	page := act.get("binh", "/cases/"+number)
 	act.expect(page, http.StatusOK,
 		"<b>Kết thúc niêm yết</b>: chưa hết thời gian chờ; việc này thực hiện được từ 00:00 ",
-		"Đang chờ đến ngày", "Chờ đến hết thứ ba 01/12")
+		"Đang chờ đến ngày", "Chờ đến 01/12/2026 24:00")
 	act.expectNone(page, button)
 	act.expectNone(act.get("binh", "/"), button)
 	if c := listed(); *c.Why != view.WhyWaiting {
@@ -82,7 +82,7 @@ func TestPublicNoticeStepThatWaitsForDateEndsAutomaticallyAfterItsPeriod(t *test
 	act, number := newPosting(t, strings.Replace(licence, "  sign:", post+"  sign:", 1))
 
 	page := act.get("an", "/cases/"+number)
-	act.expect(page, http.StatusOK, "Đang chờ đến ngày", "đến hết thứ ba 01/12")
+	act.expect(page, http.StatusOK, "Đang chờ đến ngày", "đến 01/12/2026 24:00")
 	act.expectNone(page, `value="post"`)
 
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 16)))
@@ -122,8 +122,8 @@ func TestCasePageShowsResultReadyTimeSeparatelyFromEndTime(t *testing.T) {
 	p.transition(number, "an", "stamp")
 	p.check(p.Advance(t.Context(), monday.Add(50*time.Hour)))
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK,
-		"Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 5 ngày làm việc</b>", "<b>Một cửa</b>", "Đang chờ người nộp", "<b>Trả giấy phép</b>", "Đến nhận lúc nào cũng được")
+		"Có kết quả lúc 16/11/2026 09:00", "<b>Sớm 5 ngày làm việc</b>", "<b>Một cửa</b>", "Đang chờ người nộp", "<b>Trả giấy phép</b>", "Đến nhận lúc nào cũng được")
 	p.transition(number, "an", "give")
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK,
-		"<b>Đã cấp</b>", "Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 5 ngày làm việc</b>", "Đã trả lúc 11:00 thứ tư 18/11")
+		"<b>Đã cấp</b>", "Có kết quả lúc 16/11/2026 09:00", "<b>Sớm 5 ngày làm việc</b>", "Đã trả lúc 18/11/2026 11:00")
 }

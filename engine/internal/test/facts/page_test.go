@@ -190,7 +190,7 @@ func TestPromiseForASundayIsShownOnlyAsTheMonday(t *testing.T) {
 	number := p.accepted("household-business")
 	p.do(number, "ron", "apologise", input{"promised": "2026-03-15", "reason": "The tax office is slow"})
 
-	says(t, p.page(hoanKiem, "ron", "/cases/"+number), "New date 16/03/2026", "Monday 16", "!15/03")
+	says(t, p.page(hoanKiem, "ron", "/cases/"+number), "New date 16/03/2026", "now promised for 16/03/2026", "!15/03")
 	says(t, p.paper(number, "apology"), "16/03/2026", "!15/03")
 }
 
