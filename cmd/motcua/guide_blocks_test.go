@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // A section is the text of a guide between a heading and the next one. Without a heading, it is the whole guide.
@@ -15,6 +17,7 @@ type section struct{ file, heading string }
 var (
 	tryItSection   = section{"../../README.md", "Try it"}
 	permitSection  = section{"../../README.md", "A procedure is a state machine"}
+	townsSection   = section{"../../README.md", "Run it in two districts"}
 	goGetSection   = section{"docs/go.md", "Embed motcua in Go"}
 	appRoleSection = section{"docs/go.md", "10. Switch to PostgreSQL"}
 	dumpSection    = section{"docs/reference/postgresql.md", "Backups"}
@@ -24,15 +27,11 @@ var (
 
 // testedElsewhere lists the sections whose commands [TestGuideCommandsPrintDocumentedOutput] does not run, because another test covers them.
 var testedElsewhere = []section{
-	tryItSection, permitSection, goGetSection, appRoleSection, dumpSection, repairSection, citusSection,
+	tryItSection, permitSection, townsSection, goGetSection, appRoleSection, dumpSection, repairSection, citusSection,
 	{"docs/http.md", "Use it from TypeScript"}, // TestTypeScriptGuideWorksAsWritten
 	{"docs/operations.md", "Install"},          // testdata/install.sh
 	{"docs/failover.md", ""},                   // testdata/failover.sh, which fails if it misses a block
 	{"docs/reference/commands.md", ""},         // TestHelpExamplesRunSuccessfully, except the example for Let's Encrypt
-
-	// TestEveryLineOfReadmeYAMLAndConsoleBlocksAppearsInTutorial
-	{"../../README.md", "Loops are caught"},
-	{"../../README.md", "Auditors replay the history"},
 }
 
 // dataKinds are the kinds of block that hold no commands.
@@ -134,5 +133,19 @@ func TestInlineCommandsInGuidesExist(t *testing.T) {
 	const planted = "`motcua csae`, `case lsit`, `case list --tardy`, `case list --any-overdue` and `go test --short`"
 	if diags := unknownCommands(planted); len(diags) != 3 {
 		t.Errorf("got %q, want the first three", diags)
+	}
+}
+
+// A newcomer needs only the README to catch a district that deviates, and to replay an overdue case that is in a loop.
+func TestReadmeRunsItsProcedureInTwoDistricts(t *testing.T) {
+	testenv.Program(t, "bash")
+	_, rest, _ := strings.Cut(readGuide(t, townsSection.file), "```yaml\n")
+	procedure, _, _ := strings.Cut(rest, "```")
+	commands := strings.Replace(townsSection.commands(t, 1)[0], "catalogue verify", "catalogue verify || echo status $?", 1)
+
+	guide := "```sh\ncat > permit.yaml <<'END'\n" + procedure + "END\n" + commands + "```\n```text\n" +
+		"permit v2 v3 DIFFERS\nstatus 1\nOVERDUE 2 — IN A LOOP\n7 11/03/2026 17:00 automatic expired (decision) … same\n```\n"
+	for _, diag := range followGuide(t, guide) {
+		t.Error(diag)
 	}
 }
