@@ -162,8 +162,15 @@ func (d *decider) wasCutShort(request *casefile.Child, declared *procedure.Child
 		return false
 	}
 
+	// A migration may lengthen the limit too, but a request keeps the limit of its version.
+	hasChanged := func(field procedure.Field) bool {
+		reads := func(choice procedure.GuardedLimit) bool {
+			return choice.Limit.Field() == field.Name || (choice.When != nil && choice.When.Reads(field.Name))
+		}
+		return slices.ContainsFunc(declared.Within.Limits, reads) && d.hasChangedSince(request, field.Name)
+	}
 	_, limit, err := d.chooseLimit(&declared.Within)
-	if readsValues := limit.Field() != "" || len(declared.Within.Limits) > 1; err != nil || !readsValues {
+	if err != nil || !slices.ContainsFunc(d.m.Fields, hasChanged) {
 		return false
 	}
 	due, _ := d.counter().LimitDue(limit, request.RequestedAt, request.Pauses) // zero after an error

@@ -127,11 +127,15 @@ func (d *decider) hasChangedInSight(request *casefile.Child) bool {
 		if (field.Personal && !isName) || isFee || !d.m.Open.AcceptsInput(field.Name) {
 			return false
 		}
-
-		none := &journal.FieldValue{}
-		seen, now := cmp.Or(journal.FindFieldValue(request.Seen.Data, field.Name), none), cmp.Or(d.facts.FieldValue(field.Name), none)
-		return seen.Value != now.Value || seen.Commitment != now.Commitment
+		return d.hasChangedSince(request, field.Name)
 	})
+}
+
+// hasChangedSince reports whether field has another value than when request was sent.
+func (d *decider) hasChangedSince(request *casefile.Child, field string) bool {
+	none := &journal.FieldValue{}
+	seen, now := cmp.Or(journal.FindFieldValue(request.Seen.Data, field), none), cmp.Or(d.facts.FieldValue(field), none)
+	return seen.Value != now.Value || seen.Commitment != now.Commitment
 }
 
 // takeBackOldAnswer adds to e, which records the end of child, the values that undo an earlier answer to the same
@@ -146,7 +150,8 @@ func (d *env) takeBackOldAnswer(e *journal.Entry, child *casefile.Child) {
 	for _, pair := range returnedFields(d.m, child) {
 		before, isFromRequest := d.c.BeforeAnswer(child.Name, pair.To)
 		present := cmp.Or(journal.FindFieldValue(d.c.Data, pair.To), &journal.FieldValue{Name: pair.To})
-		if isFromRequest && *present != before && journal.FindFieldValue(e.Data, pair.To) == nil {
+		isMoney := pair.To == procedure.FeePaid // what was paid for the earlier answer stays paid
+		if isFromRequest && !isMoney && *present != before && journal.FindFieldValue(e.Data, pair.To) == nil {
 			e.Data = casefile.Upsert(e.Data, pair.To, before, casefile.NameOfFieldValue)
 		}
 	}

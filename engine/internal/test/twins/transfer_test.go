@@ -69,6 +69,9 @@ func transferLaw(r *rapid.T, isPlanted bool) string {
 			found += "the result was signed against an objection\n"
 		}
 	}
+	if w.show(arrived).State == "lapsed" { // an objection bars nothing any more
+		return found
+	}
 	return found + differences(want.only("word", "value is_"), w.factsOf(arrived).only("word", "value is_"))
 }
 
