@@ -552,9 +552,9 @@ func TestFormulasFollowValuesBetweenParentAndChild(t *testing.T) {
 	parent.want("total=5500")
 }
 
-func TestMigrationKeepsFeeOnlyIfItsFormulaChanges(t *testing.T) {
+func TestMigratedFeeFollowsTheNewFormula(t *testing.T) {
 	for _, tt := range []struct{ old, new, want string }{
-		{"data.pages * 1000", "data.pages * 3000", "each=20000 fee_due=21000"},
+		{"data.pages * 1000", "data.pages * 3000", "each=20000 fee_due=60000"},
 		{"duty: Check", "duty: Examine", "each=8000 fee_due=24000"},
 	} {
 		f := openWithFormulas(formulaCity(t), "pages=5 copies=3")
@@ -570,7 +570,7 @@ func TestMigrationKeepsFeeOnlyIfItsFormulaChanges(t *testing.T) {
 func TestMigrationTreatsChangedFormulaOfConditionAsChangedCondition(t *testing.T) {
 	f := openWithFormulas(formulaCity(t), "copies=1")
 	f.publishSecondVersion("computed: clocks.grace.days_over", "computed: clocks.grace.days_over + 1") // the penalty reads it
-	if text := render.Text(migrate(f.City, 1, 2, false), "en"); !strings.Contains(text, "changes a condition") {
+	if text := render.Text(migrate(f.City, 1, 2, false), "en"); !strings.Contains(text, "changes the formula of") {
 		t.Errorf("the migration reports\n%s", text)
 	}
 }

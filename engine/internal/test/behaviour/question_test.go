@@ -249,7 +249,7 @@ func TestObjectionNamesOfficeAndDayEvenIfItsReasonCannotBeRead(t *testing.T) {
 	q := newQuestioning(t, "safety", "answers: [ward]\n")
 	object := engine.Command{Event: "object", Actor: "an", Input: map[string]any{engine.KeyReason: reason}}
 	Must(t, q.do("brigade", q.request().ID, object))
-	title := q.request().DistrictTitle + " objected on 02/03/2026, and the objection stands"
+	title := "Safety (brigade) objected on 02/03/2026, and the objection stands"
 	want := func(reader string, got view.Child, reason string) {
 		t.Helper()
 		if got.Objection != title || got.ObjectionReason != reason {

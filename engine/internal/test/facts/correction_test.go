@@ -34,13 +34,13 @@ func TestPapersOfABackdatedCaseCallNoDatePromisedThatNeverWas(t *testing.T) {
 
 // 1 March is the 60th day after 31 December.
 func TestHistoryGivesTheAnswerThatACorrectionKeptOutOfTheJournal(t *testing.T) {
-	for born, change := range map[string]string{"2025-12-31": "yes → no", "2025-06-01": "yes → yes"} {
+	for born, change := range map[string]string{"2025-12-29": "yes → no", "2025-06-01": "yes → yes"} {
 		p := newProvince(t, nil)
 		number := p.openIn(hoanKiem, "birth-registration", "gam", input{
 			"requester": "Âu Thị Bảy", "child_name": "Âu Văn An", "born": born, "declaration": engine.OnPaper,
 		})
 		p.do(number, "gam", "accept", nil)
-		p.backdate(number, "01/03 10:00")
+		p.backdate(number, "27/02 10:00")
 		history := func() string { return p.page(hoanKiem, "gam", "/cases/"+number+"?history") }
 		says(t, history(), "after the birth: "+change+";", "!worked out again")
 

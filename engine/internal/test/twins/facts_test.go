@@ -132,7 +132,7 @@ func (w *world) settledDues(c *view.CaseDetail) (keys []string) {
 // chosen when it starts, but a correction or a migration chooses by the values that the case has then (LANGUAGE.md).
 func chosenDues(c *view.CaseDetail) []string {
 	for _, e := range c.History[1:] {
-		if e.Correction == nil && (e.Data["floors"] != nil || e.Data["kind"] != nil) {
+		if e.Correction == nil && (e.Data["floors"] != nil || e.Data["kind"] != nil || e.Data["is_late"] != nil) {
 			return []string{"due"}
 		}
 	}
