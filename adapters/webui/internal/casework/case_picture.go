@@ -15,8 +15,9 @@ type picture struct {
 	Heading      string // omitted from the page if empty
 	Wide, Narrow template.HTML
 	Facts        []string // the chart's content as text, for screen readers
-	// HasDelay and HasReturn say what the legend must explain. A delay is red if IsOverdue is set, and otherwise amber.
-	HasDelay, HasReturn, IsOverdue bool
+	// HasDelay, HasReturn and HasPresent say what the legend must explain. A delay is red if IsOverdue is set, and
+	// otherwise amber.
+	HasDelay, HasReturn, HasPresent, IsOverdue bool
 }
 
 // newPicture returns the timeline chart of c, or nil if there is nothing to draw. Each bar links to a view of the case
@@ -47,6 +48,10 @@ func DrawPicture(req *ui.Request, c *view.CaseDetail, entryURL string) *picture 
 		HasDelay:  slices.ContainsFunc(timeline.Segments, func(s view.TimelineSegment) bool { return !s.OverAt.IsZero() }),
 		HasReturn: slices.ContainsFunc(timeline.Segments, func(s view.TimelineSegment) bool { return s.Returned }),
 		IsOverdue: timeline.IsOverdue,
+
+		HasPresent: slices.ContainsFunc(timeline.Segments, func(s view.TimelineSegment) bool {
+			return s.To.Equal(timeline.Now) && s.OverAt.IsZero()
+		}),
 	}
 }
 
