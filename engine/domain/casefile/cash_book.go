@@ -38,6 +38,7 @@ type cashBook struct {
 	rows     []Payment // copies of a case share the list, so it is replaced and never modified
 	carried  int64     // what was paid in the application's earlier cases, before a transfer or a void
 	refunded int64     // the sum of the refunds that were paid out
+	remitted int64     // the part of refunded that was paid out after the decision, and that is not owed again
 	approved int64     // the refund that a head has approved and that nobody has paid out yet, or 0
 }
 
@@ -138,6 +139,8 @@ func (c *Case) book(e *journal.Entry, before moneyBefore) {
 		cash.reduce(-increase, true, func(row *Payment) bool { return row.Seq >= e.TakesBack })
 	case e.Kind == journal.Voided && e.UndoesPayment():
 		cash.cancel(false, func(*Payment) bool { return true })
+	case e.ReturnsFee() && e.Rules.KeepsCashBook() && !c.Child(e.Child.ID).IsSteps:
+		c.bookReturned(c.Child(e.Child.ID))
 	case !e.RecordsFee():
 	case increase < 0:
 		named := cmp.Or(e.Correction, &journal.Correction{}).Payment
@@ -148,6 +151,9 @@ func (c *Case) book(e *journal.Entry, before moneyBefore) {
 		cash.add(newPayment(e, increase))
 	}
 
+	if c.TotalPaid() < before.total {
+		cash.approved = 0 // the head approved it for money that the case no longer holds
+	}
 	if e.Correction != nil {
 		cash.date(e.Correction.Dated)
 	}
@@ -174,7 +180,25 @@ func (c *Case) bookOwnEntry(e *journal.Entry) {
 	if e.Kind == journal.Refunded {
 		c.Fold.cash.refunded -= e.Amount
 		c.Fold.cash.approved = 0
+		if c.RemitsRefunds() {
+			c.Fold.cash.remitted -= e.Amount
+		}
 	}
+}
+
+// bookReturned adds to the total that child has just returned what was paid in c without the child's knowledge.
+func (c *Case) bookReturned(child *Child) {
+	wasSent := journal.FindFieldValue(child.SentData, procedure.FeePaid) != nil
+	total := c.Value(procedure.FeePaid).Int
+	if !wasSent {
+		total += c.Fold.cash.carried
+	}
+	for _, row := range c.Payments() {
+		if !wasSent || row.Seq > child.Requested {
+			total += row.Amount
+		}
+	}
+	c.Data = withValue(c.Data, c.TotalPaidValue(total-c.TotalPaid()))
 }
 
 // bookOmitted adds the amount by which the correction e raises the total. If there is no payment that it was left out

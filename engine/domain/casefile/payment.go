@@ -98,10 +98,17 @@ func (c *Case) noteCover(e *journal.Entry, totalBefore int64) {
 // Owed returns the part of [procedure.FeeDue] that has not been paid. It is 0 if the office has set no amount.
 func (c *Case) Owed() int64 {
 	if due := c.Value(procedure.FeeDue); due.Type == procedure.Money {
-		return max(due.Int-c.TotalPaid(), 0)
+		return c.OwedOf(due.Int)
 	}
 	return 0
 }
+
+// OwedOf returns the part of fee that has been neither paid nor remitted; see [Case.RemitsRefunds].
+func (c *Case) OwedOf(fee int64) int64 { return max(fee-c.TotalPaid()-c.Fold.cash.remitted, 0) }
+
+// RemitsRefunds reports whether money that is given back now leaves no debt. That is so once the case is decided,
+// because the office then has nothing left to collect it for.
+func (c *Case) RemitsRefunds() bool { return c.Ended() || c.isDecided() }
 
 // HasOwnPayment reports whether the case itself has recorded a payment, and has not merely copied one.
 func (c *Case) HasOwnPayment() bool {

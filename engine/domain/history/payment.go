@@ -252,10 +252,11 @@ func (h *History) UnsettledFee() (UnsettledFee, bool) {
 		due, isKnown = fee.Value.Int, fee.Value.Type == procedure.Money
 		isWaived = due == 0 || fee.Source == journal.Replaced
 	}
-	if !isKnown || (due == c.TotalPaid() && !isWaived) {
+	paid := max(c.TotalPaid(), due-c.OwedOf(due)) // a later refund does not make the fee unpaid
+	if !isKnown || (due == paid && !isWaived) {
 		return UnsettledFee{}, false
 	}
 
 	ending := h.FinalEntry()
-	return UnsettledFee{cmp.Or(h.HandedOver(), ending.At), ending.Actor, due, c.TotalPaid()}, true
+	return UnsettledFee{cmp.Or(h.HandedOver(), ending.At), ending.Actor, due, paid}, true
 }

@@ -35,9 +35,11 @@ func (h *History) ReceiptOf(e *Entry) Receipt {
 			receipt.Due = h.CaseAfter(correction.Seq).Due()
 		}
 	}
-	if h.isBackdated(e) {
+	switch {
+	case h.isBackdated(e):
 		receipt.Due.Told = cmp.Or(h.backdatedDue(e), receipt.Due.Told)
-	} else if e.Kind != journal.Opened { // it may be for another visit by the applicant, as with missing documents
+	case e.Kind == journal.Opened, e.wasAwaitingPayment(): // paying a fee hands in nothing
+	default: // it may be for another visit by the applicant, as with missing documents
 		receipt.Received = h.receivedAt(e)
 	}
 
@@ -50,6 +52,10 @@ func (h *History) ReceiptOf(e *Entry) Receipt {
 		}
 	}
 	return receipt
+}
+
+func (e *Entry) wasAwaitingPayment() bool {
+	return e.Machine != nil && e.Machine.State(e.Before.State).IsPayment()
 }
 
 // DueOnReceipt returns the date on the applicant's latest receipt, or zero if no receipt has one. The applicant of a

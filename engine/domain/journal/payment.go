@@ -37,5 +37,12 @@ func (e *Entry) RecordsFee() bool {
 	return !isCopied && FindFieldValue(e.Data, procedure.FeePaid) != nil
 }
 
+// ReturnsFee reports whether e applies a value for [procedure.FeePaid] that a child case has returned or corrected.
+func (e *Entry) ReturnsFee() bool {
+	isApplied := (e.Kind == ChildEnded || e.Kind == Corrected) && e.Child.ID != "" && !e.IsWithheld()
+	total := FindFieldValue(e.Data, procedure.FeePaid)
+	return isApplied && total != nil && total.Value.Type == procedure.Money
+}
+
 // UndoesPayment reports whether e, a Reopened or Voided entry, cancels the payments of the entries that it cancels.
 func (e *Entry) UndoesPayment() bool { return e.Correction.NotPaid || !e.Rules.KeepsPayments() }

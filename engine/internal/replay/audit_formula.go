@@ -42,7 +42,7 @@ func (ca *caseAudit) computedFeeActs() (acts []act) {
 }
 
 // feeChange says how an officer's entry replaced a computed fee, lowered a typed one, or removed either. If isOnPaper
-// is true, a receipt or a notice has shown the fee, and a correction that lowers it through its formula counts too. The
+// is true, a receipt or a notice has shown the fee, and an entry that lowers it through its formula counts too. The
 // result is the zero Text for any other entry.
 func (ca *caseAudit) feeChange(entry *journal.Entry, isOnPaper bool) i18n.Text {
 	fee := journal.FindFieldValue(entry.Data, procedure.FeeDue)
@@ -78,6 +78,8 @@ func (ca *caseAudit) feeChange(entry *journal.Entry, isOnPaper bool) i18n.Text {
 		return i18n.T("the fee was changed from %s to %s", amount(old), amount(fee))
 	case isLowered && isOnPaper && entry.Correction != nil:
 		return i18n.T("a correction lowered the fee from %s to %s after a paper had shown it", amount(old), amount(fee))
+	case isLowered && isOnPaper && entry.IsTransition():
+		return i18n.T("new values lowered the fee from %s to %s after a paper had shown it", amount(old), amount(fee))
 	}
 	return i18n.Text{}
 }

@@ -13,12 +13,16 @@ import (
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
-// paymentActs returns the actions that took an amount out of a day's total of fees, other than voids. A case has one
-// act for each kind of action and author, whose row lists every such change.
+// paymentActs returns the actions that took an amount out of a day's total of fees, other than voids, or that put one
+// under a colleague's name. A case has one act for each kind of action and author, whose row lists every such change.
 func (ca *caseAudit) paymentActs() (acts []act) {
 	for _, payment := range ca.history.Payments() {
-		if payment.IsRefund() && payment.Added != nil {
+		switch {
+		case payment.Added == nil:
+		case payment.IsRefund():
 			acts = append(acts, ca.refundAct(&payment))
+		case payment.TakenBy != payment.Added.By:
+			acts = append(acts, ca.raisingAct(&payment))
 		}
 		for _, change := range payment.Changes {
 			if changed, ok := ca.paymentAct(&payment, &change); ok {
@@ -43,6 +47,24 @@ func (ca *caseAudit) refundAct(refund *history.Payment) act {
 	}
 	refunded.row = ca.rowOfPayment(refund, entry, what)
 	return refunded
+}
+
+// raisingAct describes the correction that added payment under the name of somebody other than its requester, who
+// could thus keep the cash and leave the colleague short.
+func (ca *caseAudit) raisingAct(payment *history.Payment) act {
+	change := payment.Added
+	amount := casefile.AmountText(payment.Recorded, ca.history.Calendar.Zone())
+	what := i18n.T("%s was added to what %v took", amount, author(payment.TakenBy))
+	if change.ConfirmedBy != "" && change.ConfirmedBy != change.By {
+		what = i18n.T("%v, confirmed by %v", what, author(change.ConfirmedBy))
+	}
+
+	raised := evidenceAct(auditview.CheckPayment, change.Entry, change.By, i18n.T("raised the amount of somebody else's payment"))
+	if ca.isAnyInPeriod(append(payment.Times(), change.Entry.At)) {
+		raised.amount = payment.Recorded
+	}
+	raised.row = ca.rowOfPayment(payment, change.Entry, what)
+	return raised
 }
 
 // isAnyInPeriod reports whether one of times is in the audit's period, or the audit has none.

@@ -59,12 +59,16 @@ func feeFields(req *ui.Request, m *procedure.Machine, form *forms.TransitionForm
 	if postedPayment(req) == "" || posted.Get("received") == "" || posted.Has(readyAtReceiptBox) {
 		return []forms.Field{amount}
 	}
-	return []forms.Field{amount, {
+	when := forms.Field{
 		Name: paidThenInput, Title: req.Tr("When was the fee paid?"), Input: "one", Given: posted[paidThenInput],
 		Choices: []view.Choice{
 			{Value: "true", Title: req.Tr("When the case was received on paper")}, {Value: "false", Title: req.Tr("fee::Just now")},
 		},
-	}}
+	}
+	if posted.Get(paidThenInput) == "" {
+		when.Problem = req.Tr("Choose one, so that the fee counts on the right day.")
+	}
+	return []forms.Field{amount, when}
 }
 
 // errPayment means that an application form cannot record the payment that the clerk has entered; see checkPayment.
@@ -95,11 +99,11 @@ func checkPayment(req *ui.Request, opening *engine.Opening) error {
 	}
 	for _, field := range fields {
 		switch {
+		case field.Name == paidThenInput && field.Problem != "":
+			return forms.ErrUnanswered
 		case field.Problem != "":
 			return ui.BadRequest(errPayment, "no case was opened: %s", strings.TrimSuffix(field.Problem, "."))
 		case field.Question != nil && !field.Question.IsAnswered:
-			return forms.ErrUnanswered
-		case field.Name == paidThenInput && posted.Get(paidThenInput) == "":
 			return forms.ErrUnanswered
 		case field.Name == paidThenInput:
 			opening.Input[engine.KeyPaidThen] = posted.Get(paidThenInput)

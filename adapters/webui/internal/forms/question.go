@@ -3,6 +3,7 @@ package forms
 import (
 	"cmp"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
@@ -77,6 +78,10 @@ func AskAboutFee(req *ui.Request, asked *view.FormField, given url.Values) *Ques
 	typed := cmp.Or(strings.TrimSpace(given.Get(name)), "0")
 	paid, isAmount := i18n.ParseAmount(typed, req.Lang)
 	if asked.FeeDue == "" || !given.Has(name) || !isAmount || paid == asked.FeeDue {
+		return nil
+	}
+	total, _ := strconv.ParseInt(paid, 10, 64)
+	if least, _ := strconv.ParseInt(asked.Min, 10, 64); 0 < total && total < least { // it is refused in any case
 		return nil
 	}
 

@@ -78,7 +78,7 @@ func TestRequestToVoidCaseTakesEffectOnlyAfterUnitHeadConfirms(t *testing.T) {
 	p.expect(page, http.StatusOK, "Chờ Nguyễn Văn An xác nhận", ">Rút đề nghị</a>")
 
 	for range 2 { // before and after the summary is written
-		p.expect(p.get("an", "/"), http.StatusOK, "Chờ tôi xác nhận sửa sai sót", "Lê Thị Bình: đề nghị hủy", `href="/cases/`+number+`#pending"`)
+		p.expect(p.get("an", "/"), http.StatusOK, "Chờ tôi xác nhận", "Lê Thị Bình: đề nghị hủy", `href="/cases/`+number+`#pending"`)
 		p.expect(p.get("chi", "/"), http.StatusOK, "Không có hồ sơ nào phải xử lý")
 		p.check(p.RunOnce(t.Context()))
 	}

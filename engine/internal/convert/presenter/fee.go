@@ -87,12 +87,19 @@ func (c *Case) feeStatement() string {
 
 // owed returns the part of the fee that has not been paid, as of c.Now. It is 0 unless the case or its procedure gives
 // the fee as a number.
-func (c *Case) owed() int64 {
+func (c *Case) owed() int64 { return c.owedAfterRefund(0) }
+
+// owedAfterRefund is like [Case.owed], if amount were given back and had to be paid again.
+func (c *Case) owedAfterRefund(amount int64) int64 {
 	current := c.current()
-	if fixed, ok := c.Machine.FixedFee(); ok && !current.Value(procedure.FeeDue).IsAmount() {
-		return max(fixed-current.TotalPaid(), 0)
+	fee := current.Value(procedure.FeeDue)
+	if fixed, ok := c.Machine.FixedFee(); ok && !fee.IsAmount() {
+		return current.OwedOf(fixed + amount)
 	}
-	return current.Owed()
+	if fee.Type != procedure.Money {
+		return 0
+	}
+	return current.OwedOf(fee.Int + amount)
 }
 
 // amountHelp returns the help text of the amount in the form of a payment or a refund. c.History must be loaded.

@@ -172,6 +172,10 @@ func (c *Case) payment(payment *history.Payment) view.Payment {
 	case payment.Added == nil:
 	case payment.IsRefund():
 		row.Notes = append(row.Notes, c.withAuthor(c.tr("fee::Refund"), payment.Added))
+	case payment.Added.By != payment.TakenBy && payment.Added.By != payment.Added.ConfirmedBy:
+		requester := c.OfficerAt(payment.Added.By, payment.Entered)
+		what := c.tr("Correction of an amount that was entered too low, at the request of %s", requester)
+		row.Notes = append(row.Notes, c.withAuthor(what, payment.Added))
 	default:
 		row.Notes = append(row.Notes, c.withAuthor(c.tr("Correction of an amount that was entered too low"), payment.Added))
 	}

@@ -78,6 +78,9 @@ func (c *Case) explainMoney(field *view.FormField, asked *decider.Field, option 
 	default:
 		field.Help = strings.TrimSpace(c.feeHelp() + " " + field.Help)
 		field.FeeDue = c.feeToCheck(c.current())
+		if paid := c.File.TotalPaid(); paid > 0 {
+			field.Min = strconv.FormatInt(paid, 10)
+		}
 	}
 }
 

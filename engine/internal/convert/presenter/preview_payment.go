@@ -91,6 +91,9 @@ func (c *Case) previewRefund(doc *view.Preview, amount int64) {
 	addEffect(doc, c.tr("Fee"), c.feeStatement(), "")
 	aside := c.tr("it enters the book of fees when somebody pays it out")
 	addEffect(doc, c.tr("fee::Refund"), c.amount(amount).Text, aside)
+	if owed := c.owedAfterRefund(amount); owed > 0 && !c.File.RemitsRefunds() {
+		addEffect(doc, c.tr("Owed afterwards"), c.amount(owed).Text, c.tr("if less is due, correct the fee too"))
+	}
 	if earlier := c.File.ApprovedRefund(); earlier > 0 {
 		addEffect(doc, c.tr("Earlier approval"), c.tr("%s will no longer be paid out", c.amount(earlier).Text), "")
 	}

@@ -295,3 +295,13 @@ func TestTransferredCaseCountsAsPaidAndLeavesItsRowInTheFirstBook(t *testing.T) 
 		k.CheckAudit()
 	})
 }
+
+func TestAmountAddedToAColleaguesPaymentNamesItsRequesterInTheBookAndTheAudit(t *testing.T) {
+	d := newDeskOfTwo(t)
+	id := d.receivePriced("An", march(2, 9))
+	d.take(id, "em", 20000, march(2, 9))
+	d.confirmed(id, because(engine.Correct, "oanh", march(2, 10), "fee_paid", "27000"))
+	d.wantRows("2 em 20000", "2 em 7000")
+	d.wantFees(2, 2, 27000, "theo đề nghị của oanh")
+	d.wantAudited(id, "7,000 VND was added to what “em” took, confirmed by “nam”")
+}

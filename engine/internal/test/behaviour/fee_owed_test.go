@@ -164,3 +164,53 @@ func TestMigrationAppliesNewPriceToCoveredFeeAsOfItsPayment(t *testing.T) {
 	}
 	f.want("fee_due=146000")
 }
+
+func TestAuditListsAFeeThatATransitionLoweredAfterTheReceipt(t *testing.T) {
+	f := openWithFormulas(formulaCity(t), "pages=40 copies=1")
+	f.do("binh", "count", "pages=4")
+	want := []string{"new values lowered the fee from 42,000 VND to 6,000 VND after a paper had shown it"}
+	if rows := auditedFees(f.City); !slices.Equal(rows, want) {
+		t.Errorf("the audit lists %q, want %q", rows, want)
+	}
+}
+
+func TestParentAddsWhatItsChildTookToWhatItTookItself(t *testing.T) {
+	c := formulaCity(t)
+	child := strings.NewReplacer("version: 1", "version: 2", "by: desk", "by: [desk, parent]").Replace(withFormulas)
+	parent := strings.NewReplacer("{part: fee_due}", "{part: fee_due, fee_paid: fee_paid}",
+		"  part: {type", "  fee_paid: {type: money, title: Paid}\n  part: {type").Replace(withChild)
+	files := []source.File{{Name: "permit.yaml", Text: []byte(child)}, {Name: "bundle.yaml", Text: []byte(parent)}}
+	Must(t, ErrOf(admin.For(c.Client).Publish(t.Context(), files...)))
+	c.Load(Replaced(wardOn(2), "{permit:", "{bundle: {version: 1}, permit:"))
+	Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
+
+	opening := receiving("born=2025-01-01 copies=3")
+	opening.Procedure = "bundle"
+	opened, err := c.AsOfficer("ward", "binh").OpenCase(t.Context(), opening)
+	Must(t, err)
+	Must(t, c.RunOnce(t.Context()))
+	whole, part := formulaCase{c, opened.Case}, formulaCase{c, c.Row("ward", opened.Case).Children[0].ID}
+
+	whole.do("binh", engine.Pay, "amount=2000")
+	part.do("binh", "pay", "fee_paid=21000")
+	part.do("binh", "pass", "")
+	part.do("chi", "sign", "")
+	Must(t, c.RunOnce(t.Context()))
+	whole.want("fee_paid=23000")
+}
+
+func TestReceiptForAFeeKeepsTheTimeWhenTheApplicationWasReceived(t *testing.T) {
+	a := chargedSearch(t)
+	received := func() string {
+		receipt, err := a.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: a.search})
+		Must(t, err)
+		return receipt.Received
+	}
+
+	want := received()
+	expect(a.City, "", a.search, taking("cole", 15, inJanuary(13, 10)))
+	a.wantState("copy")
+	if got := received(); got != want {
+		t.Errorf("the second receipt says that the case was received at %s, want %s", got, want)
+	}
+}

@@ -130,3 +130,36 @@ func TestVoidedDuplicateRefundsItsOwnPayment(t *testing.T) {
 		t.Errorf("the original can refund %d, want its own 10000", got.Refundable())
 	}
 }
+
+func TestApprovedRefundLapsesWhenACorrectionRemovesTheDoubleEntry(t *testing.T) {
+	d := newDeskOfTwo(t)
+	id := d.receivePriced("An", march(2, 9))
+	d.take(id, "oanh", 27000, march(2, 9))
+	d.take(id, "oanh", 27000, march(2, 9))
+	d.confirmed(id, refunding("oanh", 27000, march(2, 10)))
+	d.confirmed(id, because(engine.Correct, "oanh", march(2, 11), "fee_paid", "27000"))
+	expect(d.City, "no_such_transition", id, payingOut("oanh", march(2, 11)))
+}
+
+func TestRefundAfterTheDecisionLeavesNoDebt(t *testing.T) {
+	d := newDeskOfTwo(t)
+	ended, open := d.receivePriced("An", march(2, 9)), d.receivePriced("Ba", march(2, 9))
+	d.take(ended, "oanh", 27000, march(2, 9))
+	d.take(open, "oanh", 27000, march(2, 9))
+	d.handOverWithoutFee(ended, march(2, 10))
+
+	d.confirmed(ended, refunding("oanh", 9000, march(2, 11)))
+	d.confirmed(open, refunding("oanh", 9000, march(2, 11)), "if less is due, correct the fee too")
+	expect(d.City, "", ended, payingOut("em", march(2, 11)))
+	expect(d.City, "", open, payingOut("em", march(2, 11)))
+
+	const statement = "27.000 đồng; đã thu 27.000 đồng ngày 02/03/2026; đã hoàn 9.000 đồng ngày 02/03/2026"
+	d.wantReceipt(ended, statement)
+	d.wantReceipt(open, statement+"; còn phải nộp 9.000 đồng")
+	if book := d.wantFees(2, 2, 36000); len(book.Unsettled) > 0 {
+		t.Errorf("the book lists as unsettled %+v", book.Unsettled)
+	}
+	if rows := auditedFees(d.City); len(rows) > 0 {
+		t.Errorf("the audit lists %q", rows)
+	}
+}
