@@ -99,7 +99,8 @@ func (d *env) limitForOpinion(limit sla.Limit, now, due time.Time) sla.Limit {
 // timer with the same limit. An opinion that is overdue or was extended keeps its date.
 func (d *decider) followOpinionLimits(e *journal.Entry) error {
 	mayChangeLimit := len(e.Data)+len(e.TimerChanges) > 0 && e.Outcome == "" && e.Migration == nil
-	if len(d.c.Children) == 0 || !mayChangeLimit || d.c.Ended() || !d.rules().CountsLimitsAlike() {
+	isOnlyAsked := e.Kind == journal.CorrectionRequested
+	if len(d.c.Children) == 0 || !mayChangeLimit || isOnlyAsked || d.c.Ended() || !d.rules().CountsLimitsAlike() {
 		return nil
 	}
 	defer func(facts casefile.Facts) { d.facts = facts }(d.facts)

@@ -21,8 +21,9 @@ import (
 //	next EVENT       "possible" for each transition that can be made now
 type facts map[string]string
 
-func (w *world) factsOf(number string) facts {
-	c := w.show(number)
+func (w *world) factsOf(number string) facts { return factsIn(w.show(number)) }
+
+func factsIn(c *view.CaseDetail) facts {
 	f := facts{"state": c.State}
 	for field := range c.Values {
 		f["value "+field] = c.Values.Text(field)

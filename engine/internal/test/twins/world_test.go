@@ -217,12 +217,17 @@ func (w *world) do(c *view.Case, event string, given input) bool {
 }
 
 // correct asks for a correction, and has it confirmed if that is needed. It reports whether the correction was made.
+// In every law, a request that still awaits its confirmation must change nothing.
 func (w *world) correct(number, event string, given input) bool {
 	given[engine.KeyReason] = "A mistake"
-	if !w.do(&w.show(number).Case, event, given) {
+	before := w.show(number)
+	if !w.do(&before.Case, event, given) {
 		return false
 	}
 	c := w.show(number)
+	if changed := differences(factsIn(before), factsIn(c), "next"); c.Pending != nil && changed != "" {
+		w.r.Fatalf("the request has an effect before it is confirmed:\n%s", changed)
+	}
 	if c.Pending == nil || w.do(&c.Case, engine.Confirm, nil) {
 		return true
 	}
