@@ -22,7 +22,8 @@ import (
 //   - The due dates in [world.settledDues] stay.
 //   - A route that was taken is not chosen again. If the versions have led to different routes, only the values are
 //     compared.
-//   - A request that was sent keeps its due date, and stays even if version 2 would not have sent it.
+//   - A request that was sent keeps its due date, on which silence ends it, and stays even
+//     if version 2 would not have sent it.
 func TestMigration(t *testing.T) { law(migrationLaw).check(t) }
 
 func migrationLaw(r *rapid.T, isPlanted bool) string {
@@ -58,7 +59,13 @@ func migrationLaw(r *rapid.T, isPlanted bool) string {
 		return differences(want.only("value is_", "value size", "value deposit"), got.only("value is_", "value size", "value deposit"))
 	}
 	intended := slices.Concat(settled, w.settledDues(before), chosenDues(before), []string{"due request"})
-	for name := range requestNames(before, w.show(native)) {
+	requests := requestNames(before, w.show(native))
+	for _, name := range []string{"police", "fire"} {
+		if factsIn(before)["request "+name] != want["request "+name] && old.Choices["silence"] == "yes" {
+			requests[name]++ // silence has ended the request of only one twin
+		}
+	}
+	for name := range requests {
 		intended = append(intended, "request "+name, "word "+name, "state", "next", "due step")
 	}
 	return differences(want, got, intended...)
