@@ -181,9 +181,22 @@ func (c reader) addWrittenAnswer(
 		return err
 	}
 	answered.Private = answer.private
-	isOfAnswer := func(field string) bool { return isPartOfAnswer(answered.Machine, field) }
-	doc.AnswerValues, doc.AnswerReason = answered.Answer(isOfAnswer)
+	doc.AnswerValues, doc.AnswerReason = answered.Answer(func(field string) bool {
+		return isPartOfAnswer(answered.Machine, field) && !isReturnedAsPersonal(parent.Machine, child, field)
+	})
 	return nil
+}
+
+// isReturnedAsPersonal reports whether child copies field into a personal field of its parent, which runs m. The parent
+// must then show only that copy, or an erasure there would have no effect.
+func isReturnedAsPersonal(m *procedure.Machine, child *casefile.Child, field string) bool {
+	state := m.State(child.State)
+	if state == nil || state.Child(child.Name) == nil {
+		return false
+	}
+	return slices.ContainsFunc(state.Child(child.Name).Returns, func(pair procedure.Pair) bool {
+		return pair.From == field && m.Field(pair.To).Personal
+	})
 }
 
 // mayOpenAnswer reports whether the caller may read what another office gave as its answer to a request. It returns
