@@ -38,8 +38,12 @@ type cashBook struct {
 	rows     []Payment // copies of a case share the list, so it is replaced and never modified
 	carried  int64     // what was paid in the application's earlier cases, before a transfer or a void
 	refunded int64     // the sum of the refunds that were paid out
-	remitted int64     // the part of refunded that was paid out after the decision, and that is not owed again
 	approved int64     // the refund that a head has approved and that nobody has paid out yet, or 0
+
+	// A refund that is approved after the case has ended leaves no debt, until the case is reopened. remits says that of
+	// approved, and remitted is the part of the fee that such refunds have given back.
+	remits   bool
+	remitted int64
 }
 
 // Payments returns the rows of the case's cash book in the order of their entry. The caller must not modify them.
@@ -130,7 +134,7 @@ func (c *Case) book(e *journal.Entry, before moneyBefore) {
 	case e.MovesMoney():
 		c.bookOwnEntry(e)
 	case e.Kind == journal.RefundApproved:
-		cash.approved = e.Correction.Amount
+		cash.approved, cash.remits = e.Correction.Amount, c.Ended()
 	case isUndo && e.Rules.KeepsCashBook():
 		c.bookUndo(e, before)
 	case isUndo && increase > 0:
@@ -139,7 +143,7 @@ func (c *Case) book(e *journal.Entry, before moneyBefore) {
 		cash.reduce(-increase, true, func(row *Payment) bool { return row.Seq >= e.TakesBack })
 	case e.Kind == journal.Voided && e.UndoesPayment():
 		cash.cancel(false, func(*Payment) bool { return true })
-	case e.ReturnsFee() && e.Rules.KeepsCashBook() && !c.Child(e.Child.ID).IsSteps:
+	case e.ReturnsFee() && e.Rules.KeepsCashBook():
 		c.bookReturned(c.Child(e.Child.ID))
 	case !e.RecordsFee():
 	case increase < 0:
@@ -151,6 +155,9 @@ func (c *Case) book(e *journal.Entry, before moneyBefore) {
 		cash.add(newPayment(e, increase))
 	}
 
+	if !c.Ended() {
+		cash.remits, cash.remitted = false, 0
+	}
 	if c.TotalPaid() < before.total {
 		cash.approved = 0 // the head approved it for money that the case no longer holds
 	}
@@ -180,14 +187,27 @@ func (c *Case) bookOwnEntry(e *journal.Entry) {
 	if e.Kind == journal.Refunded {
 		c.Fold.cash.refunded -= e.Amount
 		c.Fold.cash.approved = 0
-		if c.RemitsRefunds() {
-			c.Fold.cash.remitted -= e.Amount
+		if c.Fold.cash.remits {
+			c.Fold.cash.remitted += c.partOfFee(-e.Amount)
 		}
 	}
 }
 
+// partOfFee returns how much of refund, which has just been paid out, was no overpayment.
+func (c *Case) partOfFee(refund int64) int64 {
+	if c.Value(procedure.FeeDue).Type != procedure.Money {
+		return refund
+	}
+	return min(refund, c.Owed())
+}
+
 // bookReturned adds to the total that child has just returned what was paid in c without the child's knowledge.
+// child is nil if the total came from c's parent.
 func (c *Case) bookReturned(child *Child) {
+	if child == nil || child.IsSteps { // the values of steps arrive with a transition
+		return
+	}
+
 	wasSent := journal.FindFieldValue(child.SentData, procedure.FeePaid) != nil
 	total := c.Value(procedure.FeePaid).Int
 	if !wasSent {

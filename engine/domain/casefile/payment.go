@@ -103,12 +103,8 @@ func (c *Case) Owed() int64 {
 	return 0
 }
 
-// OwedOf returns the part of fee that has been neither paid nor remitted; see [Case.RemitsRefunds].
+// OwedOf returns the part of fee that was neither paid, nor given back by a refund after the case had ended.
 func (c *Case) OwedOf(fee int64) int64 { return max(fee-c.TotalPaid()-c.Fold.cash.remitted, 0) }
-
-// RemitsRefunds reports whether money that is given back now leaves no debt. That is so once the case is decided,
-// because the office then has nothing left to collect it for.
-func (c *Case) RemitsRefunds() bool { return c.Ended() || c.isDecided() }
 
 // HasOwnPayment reports whether the case itself has recorded a payment, and has not merely copied one.
 func (c *Case) HasOwnPayment() bool {

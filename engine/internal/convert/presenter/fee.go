@@ -86,11 +86,14 @@ func (c *Case) feeStatement() string {
 }
 
 // owed returns the part of the fee that has not been paid, as of c.Now. It is 0 unless the case or its procedure gives
-// the fee as a number.
+// the fee as a number, and once the application is refused or withdrawn.
 func (c *Case) owed() int64 { return c.owedAfterRefund(0) }
 
 // owedAfterRefund is like [Case.owed], if amount were given back and had to be paid again.
 func (c *Case) owedAfterRefund(amount int64) int64 {
+	if c.File.Outcome == procedure.Withdrawn || (c.History != nil && c.History.RefusalInForce() != nil) {
+		return 0
+	}
 	current := c.current()
 	fee := current.Value(procedure.FeeDue)
 	if fixed, ok := c.Machine.FixedFee(); ok && !fee.IsAmount() {

@@ -91,7 +91,7 @@ func (c *Case) previewRefund(doc *view.Preview, amount int64) {
 	addEffect(doc, c.tr("Fee"), c.feeStatement(), "")
 	aside := c.tr("it enters the book of fees when somebody pays it out")
 	addEffect(doc, c.tr("fee::Refund"), c.amount(amount).Text, aside)
-	if owed := c.owedAfterRefund(amount); owed > 0 && !c.File.RemitsRefunds() {
+	if owed := c.owedAfterRefund(amount); owed > 0 && !c.File.Ended() {
 		addEffect(doc, c.tr("Owed afterwards"), c.amount(owed).Text, c.tr("if less is due, correct the fee too"))
 	}
 	if earlier := c.File.ApprovedRefund(); earlier > 0 {

@@ -174,29 +174,51 @@ func TestAuditListsAFeeThatATransitionLoweredAfterTheReceipt(t *testing.T) {
 	}
 }
 
-func TestParentAddsWhatItsChildTookToWhatItTookItself(t *testing.T) {
+// bundleWithFee opens a case of [withChild] that has taken 2,000, and to which its child returns what it has taken.
+// edits are pairs of an old and a new text in both procedures.
+func bundleWithFee(t *testing.T, edits ...string) (whole, part formulaCase) {
 	c := formulaCity(t)
-	child := strings.NewReplacer("version: 1", "version: 2", "by: desk", "by: [desk, parent]").Replace(withFormulas)
-	parent := strings.NewReplacer("{part: fee_due}", "{part: fee_due, fee_paid: fee_paid}",
-		"  part: {type", "  fee_paid: {type: money, title: Paid}\n  part: {type").Replace(withChild)
+	edit := strings.NewReplacer(append(edits,
+		"by: desk, needs: [name, copies", "by: [desk, parent], needs: [name, \"fee_paid?\", copies",
+		"needs: [name, born, copies]", "needs: [name, born, copies, fee_paid]",
+		"{part: fee_due}", "{part: fee_due, fee_paid: fee_paid}",
+		"  part: {type", "  fee_paid: {type: money, title: Paid}\n  part: {type")...)
+	child, parent := edit.Replace(Replaced(withFormulas, "version: 1", "version: 2")), edit.Replace(withChild)
 	files := []source.File{{Name: "permit.yaml", Text: []byte(child)}, {Name: "bundle.yaml", Text: []byte(parent)}}
 	Must(t, ErrOf(admin.For(c.Client).Publish(t.Context(), files...)))
 	c.Load(Replaced(wardOn(2), "{permit:", "{bundle: {version: 1}, permit:"))
 	Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
 
-	opening := receiving("born=2025-01-01 copies=3")
+	opening := receiving("born=2025-01-01 copies=3 fee_paid=2000")
 	opening.Procedure = "bundle"
 	opened, err := c.AsOfficer("ward", "binh").OpenCase(t.Context(), opening)
 	Must(t, err)
 	Must(t, c.RunOnce(t.Context()))
-	whole, part := formulaCase{c, opened.Case}, formulaCase{c, c.Row("ward", opened.Case).Children[0].ID}
+	return formulaCase{c, opened.Case}, formulaCase{c, c.Row("ward", opened.Case).Children[0].ID}
+}
 
-	whole.do("binh", engine.Pay, "amount=2000")
+func TestParentAddsWhatItsChildTookToWhatItTookItself(t *testing.T) {
+	whole, part := bundleWithFee(t)
 	part.do("binh", "pay", "fee_paid=21000")
 	part.do("binh", "pass", "")
 	part.do("chi", "sign", "")
-	Must(t, c.RunOnce(t.Context()))
+	Must(t, whole.RunOnce(t.Context()))
 	whole.want("fee_paid=23000")
+}
+
+func TestTotalThatAChildWasSentFollowsItsCorrectionAndCountsOnce(t *testing.T) {
+	whole, part := bundleWithFee(t, "with: {name: name,", "with: {fee_paid: fee_paid, name: name,")
+	whole.do("binh", engine.Correct, "fee_paid=1000 reason=Typo")
+	whole.do("an", engine.Confirm, "")
+	Must(t, whole.RunOnce(t.Context()))
+	part.want("fee_paid=1000")
+
+	whole.do("binh", engine.Pay, "amount=500")
+	part.do("binh", "pay", "fee_paid=21000")
+	part.do("binh", "pass", "")
+	part.do("chi", "sign", "")
+	Must(t, whole.RunOnce(t.Context()))
+	whole.want("fee_paid=21500")
 }
 
 func TestReceiptForAFeeKeepsTheTimeWhenTheApplicationWasReceived(t *testing.T) {

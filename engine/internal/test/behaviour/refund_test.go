@@ -89,7 +89,7 @@ func TestPaymentCanBeTakenBackOrRefundedButNotBoth(t *testing.T) {
 
 	f := approved()
 	f.do("binh", engine.TakeBack, "")
-	f.wantRefused(engine.PayOut, "", "no payment that could be refunded")
+	f.wantRefused(engine.PayOut, "", "no refund is waiting")
 
 	f = approved()
 	f.do("binh", engine.PayOut, "")
@@ -141,7 +141,7 @@ func TestApprovedRefundLapsesWhenACorrectionRemovesTheDoubleEntry(t *testing.T) 
 	expect(d.City, "no_such_transition", id, payingOut("oanh", march(2, 11)))
 }
 
-func TestRefundAfterTheDecisionLeavesNoDebt(t *testing.T) {
+func TestRefundAfterTheEndLeavesNoDebtUntilTheCaseIsReopened(t *testing.T) {
 	d := newDeskOfTwo(t)
 	ended, open := d.receivePriced("An", march(2, 9)), d.receivePriced("Ba", march(2, 9))
 	d.take(ended, "oanh", 27000, march(2, 9))
@@ -162,4 +162,19 @@ func TestRefundAfterTheDecisionLeavesNoDebt(t *testing.T) {
 	if rows := auditedFees(d.City); len(rows) > 0 {
 		t.Errorf("the audit lists %q", rows)
 	}
+
+	d.confirmed(ended, because(engine.Reopen, "oanh", march(2, 14)))
+	d.wantReceipt(ended, statement+"; còn phải nộp 9.000 đồng")
+}
+
+func TestRefundedOverpaymentHidesNoLaterDebt(t *testing.T) {
+	d := newDeskOfTwo(t)
+	id := d.receivePriced("An", march(2, 9))
+	d.take(id, "oanh", 54000, march(2, 9))
+	d.handOverWithoutFee(id, march(2, 10))
+	d.confirmed(id, refunding("oanh", 27000, march(2, 11)))
+	expect(d.City, "", id, payingOut("em", march(2, 11)))
+
+	d.confirmed(id, because(engine.Correct, "oanh", march(2, 14), "copies", "4"))
+	d.wantAudited(id, "9,000 VND of the fee due is not recorded as paid")
 }
