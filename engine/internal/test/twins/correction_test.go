@@ -23,6 +23,7 @@ import (
 //   - A route that was taken is not chosen again. If the mistake has changed the route, only the values are compared.
 //   - A correction asks for an opinion that has become necessary, so that request is due later. It recalls none.
 //     It also asks an office that stayed silent in too short a time.
+//   - A step that was due on a stated date gained nothing from an extension, and gains nothing with another limit.
 //   - An office that does a step keeps the share of the total time with which it was asked.
 //   - An office gets one working day if the right date of its opinion leaves it no time (LANGUAGE.md).
 func TestCorrection(t *testing.T) { law(correctionLaw).check(t) }
@@ -67,6 +68,9 @@ func correctionLaw(r *rapid.T, isPlanted bool) string {
 	}
 	if before.State != got["state"] { // the right fee is covered, or an office must be asked
 		intended = append(intended, "due")
+	}
+	if w.wasExtendedWhileDated(before) {
+		intended = append(intended, "due step")
 	}
 	if isEnteredLate { // nobody's time in a step begins before the case was entered
 		intended = append(intended, "due step")

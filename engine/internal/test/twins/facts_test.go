@@ -144,3 +144,10 @@ func chosenDues(c *view.CaseDetail) []string {
 func (w *world) leavesNoTime(c *view.CaseDetail, due *time.Time) bool {
 	return due != nil && (due.Before(w.now) || c.Calendar.Between(w.now, *due) < time.Minute)
 }
+
+// wasExtendedWhileDated reports whether c was extended in its check, whose limit may be counted from a stated date.
+func (w *world) wasExtendedWhileDated(c *view.CaseDetail) bool {
+	limits := w.procedure.Choices["limit of the check"] + w.procedure.Choices["limit of the check of a shop"]
+	isDated := strings.Contains(limits, "noticed") || strings.Contains(limits, "hearing") || strings.Contains(limits, "seen_at")
+	return isDated && slices.ContainsFunc(c.History, func(e view.Entry) bool { return e.Event == "verify" })
+}

@@ -20,6 +20,7 @@ import (
 // The intended differences are in rollout.md:
 //
 //   - The due dates in [world.settledDues] stay.
+//   - A step that was due on a stated date gained nothing from an extension, and gains nothing with another limit.
 //   - A route that was taken is not chosen again. If the versions have led to different routes, only the values are
 //     compared.
 //   - A request that was sent keeps its due date, on which silence ends it, and stays even
@@ -38,6 +39,9 @@ func migrationLaw(r *rapid.T, isPlanted bool) string {
 
 	before := w.show(migrant)
 	settled := w.settledDues(before)
+	if w.wasExtendedWhileDated(before) {
+		settled = append(settled, "due step")
+	}
 	w.procedure = next
 	if before.Ended != nil {
 		return ""
