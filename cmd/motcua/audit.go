@@ -60,7 +60,7 @@ func auditReplayCmd(app *app) *cobra.Command {
 			"accepted that restore with --accept."),
 		Example: `  motcua audit replay
   motcua audit replay --case 0001
-  motcua audit replay --district north --at 2026-11-30
+  motcua audit replay --district phuong-hoan-kiem --at 2026-11-30
   motcua audit replay --db audit.db --checkpoints checkpoints`,
 		Args: cobra.NoArgs,
 		RunE: replay.run,

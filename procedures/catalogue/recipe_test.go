@@ -22,7 +22,7 @@ func TestRecipesOfLanguageReferenceHoldIfOfficeIsSlow(t *testing.T) {
 		return string(text)
 	}
 	reference := read("LANGUAGE.md")
-	complaint, want := read("testdata/recipes/complaint.yaml"), read("testdata/recipes/scenario.txt")
+	complaint, want := read("testdata/recipes/complaint.yaml"), read("testdata/recipes/transcript.txt")
 
 	for _, recipe := range regexp.MustCompile(`(?:computed|when): "(.*?)"`).FindAllStringSubmatch(complaint, -1) {
 		if !strings.Contains(reference, "`"+recipe[1]+"`") {

@@ -22,7 +22,7 @@ func TestReadmePermitLoopsBecomesOverdueAndIsReplayedInABrowser(t *testing.T) {
 	b.Submit("Open a case")
 	b.Type("Address", "1 High St")
 	b.Submit("Receive")
-	b.Expect("19 Nov") // seven working days after Tuesday 10 November
+	b.Expect("19/11/2026 17:00") // seven working days after Tuesday 10 November
 
 	for range 2 {
 		b.Submit("Validate")

@@ -218,7 +218,7 @@ func TestClerkVoidsDoubledCopyWithoutLookingUpItsOriginal(t *testing.T) {
 		b.Click("Bản chính giấy tờ")
 		b.Click("Bản sao cần chứng thực")
 		b.Type("Người đã ký", "Trần Xuân Bách")
-		b.Type("Phí, lệ phí đã thu", "10.000")
+		b.Type("Số phí thu lần này", "10.000")
 		b.Submit("Tiếp nhận và trả kết quả")
 	}
 	certify()

@@ -128,7 +128,7 @@ func TestOneOfficerCertifiesTenCopiesInARowWithOneFormEach(t *testing.T) {
 		b.Type("Số bản sao", strconv.Itoa(i+1))
 		b.Click("Chọn đủ giấy tờ bắt buộc")
 		b.Type("Người đã ký chứng thực", "Trần Xuân Bách")
-		b.Type("Phí, lệ phí đã thu", fmt.Sprintf("%d.000", 2*(i+1)))
+		b.Type("Số phí thu lần này", fmt.Sprintf("%d.000", 2*(i+1)))
 		if i == 0 {
 			b.Inspect("counter-signed")
 		}

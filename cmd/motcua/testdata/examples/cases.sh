@@ -196,3 +196,4 @@ motcua case open tree-felling --as diep --set requester=Mary --set applicant=Mar
 motcua case do 0001 accept --as diep
 motcua case do 0001 grant --as nga --at 2026-03-03T08:15
 motcua case correct 0001 --as diep --ready 2026-03-02T14:20 --reason "Signed on paper in a power cut"
+motcua clock "2026-04-16 09:00"

@@ -54,6 +54,7 @@ motcua catalogue withdraw --decision 15/QĐ-UBND
 # Backups.
 restore loaded
 motcua backup backup.db
+motcua catalogue verify
 motcua catalogue verify motcua.db backup.db
 motcua backup motcua-2026-12-24.db
 mkdir backups move
