@@ -63,7 +63,7 @@ func correctionLaw(r *rapid.T, isPlanted bool) string {
 	intended := slices.Concat(w.settledDues(before), chosenDues(before), []string{"state", "next", "word", "due request find"})
 	for _, child := range w.show(right).Children {
 		if w.leavesNoTime(before, child.Due) {
-			intended = append(intended, "due request "+child.Name)
+			intended = append(intended, "due request "+child.Name, "request "+child.Name)
 		}
 	}
 	if before.State != got["state"] { // the right fee is covered, or an office must be asked

@@ -1,6 +1,7 @@
 package twins
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -96,7 +97,7 @@ func hasPrefix(text string, prefixes []string) bool {
 func route(c *view.CaseDetail) (states []string) {
 	for _, e := range c.History[1:] {
 		if e.To != "" {
-			states = append(states, strings.Replace(e.To, "examine", "check", 1)+" "+timeText(&e.At))
+			states = append(states, strings.Replace(e.To, "examine", "check", 1)+" "+timeText(cmp.Or(e.Effective, &e.At)))
 		}
 	}
 	return states
