@@ -152,8 +152,14 @@ func (p *province) checkSettled(step) {
 		want := map[admin.ExceptionKind]bool{
 			admin.ExceptionBehind:      false,
 			admin.ExceptionIndependent: ward.isIndependent,
-			admin.ExceptionVersion:     p.model.isPilot(ward, p.now) && !ward.isIndependent,
+			admin.ExceptionVersion:     p.model.isPilot(ward, p.now),
 			admin.ExceptionCalendar:    ward.mayHaveOwnDays() && listed[name][admin.ExceptionCalendar],
+		}
+		if ward.isIndependent { // the province itself may run yet another version
+			runsOther := func(other string) bool {
+				return p.model.running(p.model.wards[other], p.now) != p.model.running(ward, p.now)
+			}
+			want[admin.ExceptionVersion] = slices.ContainsFunc(p.model.liveWards(), runsOther) || listed[name][admin.ExceptionVersion]
 		}
 		for _, kind := range sortedKeys(want) {
 			if listed[name][kind] != want[kind] {

@@ -41,5 +41,8 @@ func (c *Case) WasPendingAfter(day calendar.Date) bool {
 	cal := c.History.Calendar
 	wasReceived := cal.DateOf(c.File.CountsFrom()) <= day
 	resolved := c.History.CountedResolved()
+	if day >= cal.DateOf(c.Now) { // a result that is being reissued is somebody's work now
+		resolved = c.History.Resolved
+	}
 	return wasReceived && ((c.IsPending() && resolved.IsZero()) || cal.DateOf(resolved) > day)
 }
