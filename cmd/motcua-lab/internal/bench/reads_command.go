@@ -55,7 +55,7 @@ var otherCommands = []string{
 	"case reassign", "case reopen", "case request", "case rule", "case void", "catalogue adopt", "catalogue publish",
 	"catalogue repeal", "catalogue withdraw", "demo", "district cancel", "district close", "district erase",
 	"district join", "district load", "migrate", "officer invite", "recover", "restore", "serve", "token new",
-	"token revoke", "webhook add", "webhook change", "webhook remove", "webhook retry",
+	"token revoke", "webhook add", "webhook change", "webhook remove", "webhook retry", "case pay", "case refund", "clock",
 	// These read no cases and no districts.
 	"audit verify", "calendar", "completion", "district new", "eventlog analyse", "help", "procedure import",
 	"procedure lint", "procedure new", "procedure schema", "procedure test", "token rights",
@@ -113,7 +113,10 @@ func (c *sampleCity) measureCommand(ctx context.Context, line string) (ReadCost,
 		args[i] = strings.ReplaceAll(c.fill(arg), "{out}", out)
 	}
 	cmd := c.command(ctx, args)
-	if err := runCommand(cmd); err != nil {
+	err = runCommand(cmd)
+	// One ward of the sample city has a procedure of its own, which catalogue verify reports with status 1.
+	findsDifference := strings.HasPrefix(line, "motcua catalogue verify") && cmd.ProcessState.ExitCode() == 1
+	if err != nil && !findsDifference {
 		return ReadCost{}, err
 	}
 
