@@ -35,10 +35,10 @@ type Payment struct {
 
 // cashBook is what a case knows about its money. Unlike the rest of the case, it survives the restoring of a snapshot.
 type cashBook struct {
-	rows     []Payment // copies of a case share the list, so it is replaced and never modified
-	carried  int64     // what was paid in the application's earlier cases, before a transfer or a void
-	refunded int64     // the sum of the refunds that were paid out
-	approved int64     // the refund that a head has approved and that nobody has paid out yet, or 0
+	rows     *cashRows
+	carried  int64 // what was paid in the application's earlier cases, before a transfer or a void
+	refunded int64 // the sum of the refunds that were paid out
+	approved int64 // the refund that a head has approved and that nobody has paid out yet, or 0
 
 	// A refund that is approved after the case has ended leaves no debt, until the case is reopened. remits says that of
 	// approved, and remitted is the part of the fee that such refunds have given back.
@@ -46,8 +46,11 @@ type cashBook struct {
 	remitted int64
 }
 
-// Payments returns the rows of the case's cash book in the order of their entry. The caller must not modify them.
-func (c *Case) Payments() []Payment { return c.Fold.cash.rows }
+// Payments yields the rows of the case's cash book, the latest first. Each comes with the number of earlier rows.
+func (c *Case) Payments(yield func(int, Payment) bool) { c.Fold.cash.rows.backward(yield) }
+
+// NumPayments returns the number of rows in the case's cash book.
+func (c *Case) NumPayments() int { return c.Fold.cash.rows.len() }
 
 // Payment returns the row that entry seq added, or the zero Payment.
 func (c *Case) Payment(seq int64) Payment {
@@ -60,7 +63,7 @@ func (c *Case) LatestPayment() Payment {
 }
 
 func (c *Case) lastPayment(matches func(Payment) bool) Payment {
-	for _, row := range slices.Backward(c.Payments()) {
+	for _, row := range c.Payments {
 		if matches(row) {
 			return row
 		}
@@ -86,7 +89,7 @@ func (c *Case) Refundable() int64 {
 	if c.IsDuplicate() {
 		held = 0
 	}
-	for _, row := range c.Payments() {
+	for _, row := range c.Payments {
 		held += row.Amount
 	}
 	if c.IsTransferred() {
@@ -97,7 +100,7 @@ func (c *Case) Refundable() int64 {
 
 // PaidInTransitionsSince returns the amount that undoing the transitions from entry seq onwards would cancel.
 func (c *Case) PaidInTransitionsSince(seq int64) (amount int64) {
-	for _, row := range c.Payments() {
+	for _, row := range c.Payments {
 		if row.goesWith(seq) {
 			amount += row.Amount
 		}
@@ -106,7 +109,7 @@ func (c *Case) PaidInTransitionsSince(seq int64) (amount int64) {
 }
 
 // goesWith reports whether undoing the transitions from entry seq onwards cancels p.
-func (p *Payment) goesWith(seq int64) bool { return p.Of >= seq && !p.isOwnEntry }
+func (p Payment) goesWith(seq int64) bool { return p.Of >= seq && !p.isOwnEntry }
 
 // moneyBefore is what [Case.book] must know about the case as it was before an entry.
 type moneyBefore struct {
@@ -138,17 +141,17 @@ func (c *Case) book(e *journal.Entry, before moneyBefore) {
 	case isUndo && e.Rules.KeepsCashBook():
 		c.bookUndo(e, before)
 	case isUndo && increase > 0:
-		cash.giveBack(restored, increase)
+		cash.giveBack(restored.oldestFirst(), increase)
 	case isUndo:
-		cash.reduce(-increase, true, func(row *Payment) bool { return row.Seq >= e.TakesBack })
+		cash.reduce(-increase, true, func(row Payment) bool { return row.Seq >= e.TakesBack })
 	case e.Kind == journal.Voided && e.UndoesPayment():
-		cash.cancel(false, func(*Payment) bool { return true })
+		cash.cancel(false, func(Payment) bool { return true })
 	case e.ReturnsFee() && e.Rules.KeepsCashBook():
 		c.bookReturned(c.Child(e.Child.ID))
 	case !e.RecordsFee():
 	case increase < 0:
 		named := cmp.Or(e.Correction, &journal.Correction{}).Payment
-		cash.reduce(-increase, false, func(row *Payment) bool { return named == 0 || row.Seq == named })
+		cash.reduce(-increase, false, func(row Payment) bool { return named == 0 || row.Seq == named })
 	case increase > 0 && e.Kind == journal.Corrected:
 		c.bookOmitted(e, increase)
 	case increase > 0:
@@ -213,7 +216,7 @@ func (c *Case) bookReturned(child *Child) {
 	if !wasSent {
 		total += c.Fold.cash.carried
 	}
-	for _, row := range c.Payments() {
+	for _, row := range c.Payments {
 		if !wasSent || row.Seq > child.Requested {
 			total += row.Amount
 		}
@@ -248,7 +251,7 @@ func (c *Case) bookUndo(e *journal.Entry, before moneyBefore) {
 	total := before.total
 	if e.Kind == journal.TakenBack || e.UndoesPayment() {
 		total -= c.PaidInTransitionsSince(e.TakesBack)
-		c.Fold.cash.cancel(true, func(row *Payment) bool { return row.goesWith(e.TakesBack) })
+		c.Fold.cash.cancel(true, func(row Payment) bool { return row.goesWith(e.TakesBack) })
 	}
 	if total != c.TotalPaid() {
 		c.setTotalPaid(total)
@@ -256,44 +259,45 @@ func (c *Case) bookUndo(e *journal.Entry, before moneyBefore) {
 	}
 }
 
-func (b *cashBook) add(row Payment) { b.rows = append(slices.Clip(b.rows), row) }
+func (b *cashBook) add(row Payment) { b.rows = b.rows.with(row) }
 
 // reduce takes amount off the payments that match, the latest first. isUndo says that their transitions are undone.
-func (b *cashBook) reduce(amount int64, isUndo bool, matches func(*Payment) bool) {
-	b.rows = slices.Clone(b.rows)
-	for i := len(b.rows) - 1; i >= 0 && amount > 0; i-- {
-		if row := &b.rows[i]; row.Amount > 0 && matches(row) {
+func (b *cashBook) reduce(amount int64, isUndo bool, matches func(Payment) bool) {
+	b.rows = b.rows.changed(func(_ int, row Payment) Payment {
+		if amount > 0 && row.Amount > 0 && matches(row) {
 			less := min(amount, row.Amount)
 			amount -= less
 			row.Amount -= less
 			row.isUndone = row.isUndone || isUndo
 		}
-	}
+		return row
+	})
 }
 
-func (b *cashBook) cancel(isUndo bool, matches func(*Payment) bool) {
+func (b *cashBook) cancel(isUndo bool, matches func(Payment) bool) {
 	b.reduce(math.MaxInt64, isUndo, matches)
 }
 
 // giveBack returns up to amount to the rows, as far as they had more in restored. Before edition 11 a transition could
 // lower the total, and then be undone.
 func (b *cashBook) giveBack(restored []Payment, amount int64) {
-	b.rows = slices.Clone(b.rows)
+	rows := b.rows.oldestFirst()
 	for i := range restored {
-		more := min(max(restored[i].Amount-b.rows[i].Amount, 0), amount)
+		more := min(max(restored[i].Amount-rows[i].Amount, 0), amount)
 		amount -= more
-		b.rows[i].Amount += more
+		rows[i].Amount += more
 	}
+	b.rows = b.rows.changed(func(i int, _ Payment) Payment { return rows[i] })
 }
 
 func (b *cashBook) date(payments []journal.DatedPayment) {
 	for _, dated := range payments {
-		b.rows = slices.Clone(b.rows)
-		for i := range b.rows {
-			if b.rows[i].Of == dated.Payment {
-				b.rows[i].at = dated.At
+		b.rows = b.rows.changed(func(_ int, row Payment) Payment {
+			if row.Of == dated.Payment {
+				row.at = dated.At
 			}
-		}
+			return row
+		})
 	}
 }
 
@@ -313,7 +317,7 @@ func (c *Case) PaymentsToDate(
 		}
 	}
 	enteredWith := func(seq int64, at time.Time) []Payment {
-		rows := slices.DeleteFunc(slices.Clone(c.Payments()), func(row Payment) bool { return row.Amount <= 0 })
+		rows := slices.DeleteFunc(c.Fold.cash.rows.oldestFirst(), func(row Payment) bool { return row.Amount <= 0 })
 		if i := slices.IndexFunc(rows, func(row Payment) bool { return row.Of == seq }); i >= 0 {
 			return rows[i : i+1]
 		}

@@ -2,6 +2,7 @@ package decider
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"time"
 
@@ -80,7 +81,7 @@ func (d *env) correctFields(now time.Time) []Field {
 		paidAt.Need = Optional
 		fields = append(fields, paidAt)
 	}
-	if len(d.c.Payments()) > 1 && d.rules().KeepsCashBook() {
+	if d.c.NumPayments() > 1 && d.rules().KeepsCashBook() {
 		fields = append(fields, d.paymentField())
 	}
 	return fields
@@ -110,12 +111,19 @@ func (d *env) paymentField() Field {
 		Need: Optional, Filled: d.cmd.Payment != 0,
 	}
 	zone := d.cal.Zone()
-	for _, row := range d.c.Payments() {
+	for _, row := range d.c.Payments {
+		if len(field.Choices) >= maxPaymentChoices && row.Seq != d.cmd.Payment {
+			continue
+		}
 		title := i18n.T("%s, entered at %s", casefile.AmountText(row.Amount, zone), d.minute(row.Entered))
 		field.Choices = append(field.Choices, Choice{Value: strconv.FormatInt(row.Seq, 10), Title: title})
 	}
+	slices.Reverse(field.Choices)
 	return field
 }
+
+// maxPaymentChoices is the number of a case's latest payments that a form offers. A command may name any other too.
+const maxPaymentChoices = 20
 
 // checkCorrectedAmount refuses the correction e if the payment that it names cannot take the change of the total.
 func (d *env) checkCorrectedAmount(e *journal.Entry) error {

@@ -122,8 +122,8 @@ func (h *History) IsInQuestion(payment *Payment) bool {
 
 // notePayments records what e did to the case's cash book. Call it after e has been applied to h.Case.
 func (h *History) notePayments(e *journal.Entry) {
-	for i, row := range h.Case.Payments() {
-		if i == len(h.payments) {
+	for i, row := range h.Case.Payments {
+		if i == len(h.payments) { // an entry adds at most one row
 			h.addPayment(row, e)
 			continue
 		}

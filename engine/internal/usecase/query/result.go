@@ -66,7 +66,7 @@ func Describe(ctx context.Context, scope snapshot.Scope, result command.Result) 
 // is a copy of after with its history, so that the response names the amount.
 func (c reader) withPayments(ctx context.Context, after *presenter.Case, entry *journal.Entry) *presenter.Case {
 	correction := entry.Correction
-	if correction == nil || len(entry.Data) > 0 || len(after.File.Payments()) == 0 {
+	if correction == nil || len(entry.Data) > 0 || after.File.NumPayments() == 0 {
 		return after
 	}
 
