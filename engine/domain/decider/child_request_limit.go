@@ -107,11 +107,14 @@ func (d *decider) followOpinionLimits(e *journal.Entry) error {
 
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
-		declared := declaration(d.m, child)
 		isRecalled := slices.Contains(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District})
 		isRunning := d.c.IsOpenRequest(child) && child.ID != e.Child.ID && !isRecalled && !child.WasExtended()
 		isOverdue := !d.c.Suspended() && calendar.IsLater(e.At, child.Due)
-		if !isRunning || isOverdue || !declared.IsOpinion() || child.IsAdvisory() {
+		if !isRunning || isOverdue || child.IsAdvisory() {
+			continue
+		}
+		declared := declaration(d.m, child)
+		if !declared.IsOpinion() {
 			continue
 		}
 		if err := d.followOpinionLimit(e, child, &declared.Within); err != nil && !isRefusal(err) {
