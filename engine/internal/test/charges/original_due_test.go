@@ -235,8 +235,10 @@ func TestPeriodicReportShowsMissedDueDateOfCaseThatThenGotMoreTime(t *testing.T)
 			doc, err := reports.Overview(t.Context(), report.OverviewQuery{Rows: true})
 			w.must(err)
 			// Hour 89 is on the twelfth working day from Monday 2 March.
-			if len(doc.Rows) != 1 || doc.Rows[0].Due.String() != "2026-03-17" || !doc.Rows[0].IsOverdue {
-				t.Errorf("the rows are %+v, want one that is overdue since 17 March", doc.Rows)
+			// The case whose result is being reissued stays resolved, but late.
+			if len(doc.Rows) != 1 || doc.Rows[0].Due.String() != "2026-03-17" ||
+				doc.Rows[0].IsOverdue != (name == "extended") || (name == "restarted" && !doc.Rows[0].IsLate) {
+				t.Errorf("the rows are %+v, want one that has missed 17 March", doc.Rows)
 			}
 		})
 	}
