@@ -403,6 +403,10 @@ func (o *office) enterLate(r *rapid.T, facts []fact, delays delay, closed []stri
 			if isReplaced && isRefusal && refusal.Code == casefile.CodeNameTheUnit && len(o.transitionOf(&cmd).Branches) > 1 {
 				return errOtherHistory
 			}
+			// Whether a reissue allows another apology depends on the due dates that the office knew.
+			if isRefusal && refusal.Code == casefile.CodeAtMost && o.transitionOf(&cmd).MayIssue(procedure.Apology) {
+				return errOtherHistory
+			}
 			return err
 		}
 		if o.c.State != f.state {

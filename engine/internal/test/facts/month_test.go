@@ -175,7 +175,10 @@ func stepAtRandom(r *rapid.T, walks []*walk) []*walk {
 	case 1:
 		w.storm(calendar.Vietnam.Zone().DateOf(w.now()) - calendar.Date(rapid.IntRange(1, 6).Draw(r, "days ago")))
 	case 2:
-		w.act(func(o *view.Option) bool { return o.Event == engine.Void || o.Event == engine.Reissue })
+		w.act(func(o *view.Option) bool {
+			original := o.Form.Field(engine.KeyDuplicateOf) // a walk has no duplicate
+			return (o.Event == engine.Void && (original == nil || !original.Required)) || o.Event == engine.Reissue
+		})
 		w.act(isEvent(engine.Confirm))
 	default:
 		w.wait()

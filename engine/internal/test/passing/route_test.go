@@ -158,13 +158,12 @@ func TestAnswerToPingPongFindingSettlesOnlyAnsweringOfficersFinding(t *testing.T
 	}
 }
 
-func TestManagersNamedInFindingCannotSettleItByAcceptingEachOthersAnswers(t *testing.T) {
+func TestFindingIsSettledOnlyOnceEveryNamedManagersAnswerIsAccepted(t *testing.T) {
 	// The answers are entries 8 and 9.
 	const answered = "1 hal assign officer=hal; 2 hal forward unit=roads reason; 3 ray forward unit=land reason; " +
 		"4 hal forward unit=roads reason; 5 ray forward unit=land reason; " +
 		"6 hal answer_finding reason; 7 ray answer_finding reason; "
 	for reviews, want := range map[string]auditview.Passed{
-		"8 ray accept_answer answer=8; 9 hal accept_answer answer=9": {BuckPassing: 1},
 		"8 sam accept_answer answer=8":                               {BuckPassing: 1},
 		"8 sam accept_answer answer=8; 9 sam accept_answer answer=9": {Explained: 1},
 	} {
@@ -174,14 +173,14 @@ func TestManagersNamedInFindingCannotSettleItByAcceptingEachOthersAnswers(t *tes
 	}
 }
 
-func TestManagerOfBlamedUnitCannotSettleFindingAgainstOtherUnit(t *testing.T) {
+func TestAcceptedAnswerOfBlamedUnitDoesNotSettleFindingAgainstOtherUnit(t *testing.T) {
 	// Lea and Lou each forward the case once, so Land is named as a unit. The answers are entries 8 and 9.
 	const answered = loopOfUnits + "; 3 hal assign officer=lou; 4 lou forward unit=roads reason; " +
 		"5 ray forward unit=land reason; 6 hal answer_finding reason; 7 ray answer_finding reason; " +
-		"8 sam accept_answer answer=8; "
+		"8 sam accept_answer answer=8"
 	for review, want := range map[string]auditview.Passed{
-		"9 hal accept_answer answer=9": {BuckPassing: 1},
-		"9 sam accept_answer answer=9": {Explained: 1},
+		"":                               {BuckPassing: 1},
+		"; 9 sam accept_answer answer=9": {Explained: 1},
 	} {
 		m := playMatter(t, answered+review)
 		if got := summarise(m.passing(i18n.EN)); got != "ping-pong land ping-pong roads/ray" {

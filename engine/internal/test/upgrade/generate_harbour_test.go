@@ -172,7 +172,7 @@ func (g generator) foundHarbour() {
 	g.do("harbour/consulting", "sa", "consult", nil)
 	g.nameLastChild("harbour/consulting", "harbour/opinion")
 
-	// Version 2 raises the fee. The case that migrates to it keeps the fee of version 1.
+	// Version 2 raises the fee. Before 0.13.0, the case that migrated to it kept the fee of version 1.
 	g.openBoatLicence("harbour/kept-fee", nil)
 	dearer := replace(replace(boatLicence, "8000", "9000"), "8,000", "9,000")
 	file := source.File{Name: "boat-licence.yaml", Text: []byte(replace(dearer, "version: 1", "version: 2"))}
@@ -236,6 +236,12 @@ func (g generator) changePayments() {
 	}
 	g.openCase("harbour/replacement", "sa", replacement, values{"metres": 11, "born": "1980-05-01"})
 	g.do("harbour/replacement", "sa", "pay", values{"fee_paid": boatFee + 9000})
+
+	g.openBoatLicence("harbour/refunded", nil)
+	g.do("harbour/refunded", "sa", engine.Pay, values{engine.KeyAmount: boatFee})
+	g.handOver("harbour/refunded")
+	g.correct("harbour/refunded", engine.Refund, values{engine.KeyAmount: 9000, "reason": "The boat is shorter"})
+	g.do("harbour/refunded", "sa", engine.PayOut, nil)
 }
 
 // stopWebhook adds a webhook and replaces its secret. The post of the next entry is answered with 410 Gone.

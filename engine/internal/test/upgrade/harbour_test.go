@@ -17,6 +17,9 @@ import (
 // harbourRelease is the first release whose fixture has what this file checks.
 const harbourRelease = "0.12.0"
 
+// cashBookRelease is the first release that records refunds, and whose migrations compute a fee again.
+const cashBookRelease = "0.13.0"
+
 // dues returns the due dates of the timers of a case, in Viet Nam's time.
 func (in *installation) dues(t *testing.T, name string) map[string]string {
 	vietnam := time.FixedZone("", 7*60*60)
@@ -65,13 +68,17 @@ func (in *installation) checkReminders(t *testing.T) {
 }
 
 func (in *installation) checkComputedAndRemovedValues(t *testing.T) {
+	migratedFee := "90000"
+	if in.predates(cashBookRelease) {
+		migratedFee = "80000"
+	}
 	for _, want := range []struct{ name, field, value string }{
 		{"harbour/cleared", "berth", ""},
 		{"harbour/cleared", "fee_due", "108000"}, // corrected to 12 metres
 		{"harbour/cleared", "is_minor", "false"},
 		{"harbour/exempt", "is_minor", "true"},
 		{"harbour/exempt", "fee_due", "0"},
-		{"harbour/kept-fee", "fee_due", "80000"},
+		{"harbour/kept-fee", "fee_due", migratedFee},
 	} {
 		equal(t, want.field+" of "+want.name, in.read(t, want.name).Values.Text(want.field), want.value)
 	}
@@ -93,13 +100,17 @@ func (in *installation) checkBookOfFees(t *testing.T) {
 	for _, payment := range logbook.Fees.Payments {
 		got[payment.Number] = append(got[payment.Number], row{payment.Day, payment.Amount.Value})
 	}
-	equal(t, "the payments", got, map[string][]row{
+	want := map[string][]row{
 		in.want.Cases["harbour/paid-earlier"]: {{monday, boatFee}},
 		in.want.Cases["harbour/not-paid"]:     {{monday + 1, 0}},
 		in.want.Cases["harbour/voided"]:       {{monday + 1, boatFee}},
 		in.want.Cases["harbour/reissued"]:     {{monday + 1, boatFee}},
 		in.want.Cases["harbour/replacement"]:  {{monday + 1, 9000}}, // what exceeds the voided case's payment
-	})
+	}
+	if !in.predates(cashBookRelease) {
+		want[in.want.Cases["harbour/refunded"]] = []row{{monday + 1, boatFee}, {monday + 1, -9000}}
+	}
+	equal(t, "the payments", got, want)
 }
 
 // checkDesk checks a reissue, a declined application, a part of a supplement, and a call to an applicant.
