@@ -34,7 +34,7 @@ func TestReadmePermitLoopsBecomesOverdueAndIsReplayedInABrowser(t *testing.T) {
 		b.Submit("Confirm")
 		b.Submit("Handle this case as clerk")
 	}
-	b.Expect("In a loop", "2 loops")
+	b.Expect("In a loop: came back 2 times")
 
 	// It is 09:00 on Thursday 12 November. Eight days and an hour later, the result is one working hour late.
 	for _, skip := range []string{"+1 week", "+1 day", "+1 hour"} {

@@ -32,11 +32,19 @@ func countedCases(w *world, ward string, details []view.CaseDetail) (all []count
 		}
 		all = append(all, counted{
 			number: c.Number, isOverdue: c.AnyOverdue, isStepLate: c.IsStepLate(),
-			remainsLate:    c.Result.Missed && c.Resolved == nil && c.Ended == nil,
+			remainsLate:    c.Result.Missed && c.Resolved == nil && c.Ended == nil && !isReissuedInTime(&c),
 			hasEarlierCase: len(c.EarlierCases) > 0,
 		})
 	}
 	return all
+}
+
+// isReissuedInTime reports whether c still counts by its first result, because no due date has passed since its reissue.
+func isReissuedInTime(c *view.CaseDetail) bool {
+	first := slices.IndexFunc(c.History, func(e view.Entry) bool { return e.Event == "reissue" && !e.IsUndone })
+	return first >= 0 && !slices.ContainsFunc(c.History[first:], func(e view.Entry) bool {
+		return e.Kind == view.EntryExpired && e.Deadline.Timer != "visit"
+	})
 }
 
 // selects reports whether the case counts in the figure whose link has the query q.

@@ -156,4 +156,5 @@ func (c calendarValue) Type() ref.Type                            { return calen
 func (c calendarValue) Value() any                                { return c.cal }
 func (c calendarValue) Equal(ref.Val) ref.Val                     { return types.False }
 func (c calendarValue) ConvertToNative(reflect.Type) (any, error) { return nil, errors.ErrUnsupported }
-func (c calendarValue) ConvertToType(ref.Type) ref.Val            { return types.NoSuchOverloadErr() }
+
+func (c calendarValue) ConvertToType(ref.Type) ref.Val { return types.NoSuchOverloadErr() }
