@@ -21,6 +21,7 @@ import (
 //
 //   - The due dates in [world.settledDues] stay.
 //   - A step that was due on a stated date gained nothing from an extension, and gains nothing with another limit.
+//   - Whether a late claim began a new turn was decided by the old limit (timers.md).
 //   - A route that was taken is not chosen again. If the versions have led to different routes, only the values are
 //     compared.
 //   - A request that was sent keeps its due date, on which silence ends it, and stays even
@@ -39,7 +40,10 @@ func migrationLaw(r *rapid.T, isPlanted bool) string {
 
 	before := w.show(migrant)
 	settled := w.settledDues(before)
-	if w.wasExtendedWhileDated(before) {
+	wasClaimedLater := slices.ContainsFunc(before.History, func(e view.Entry) bool {
+		return e.Event == engine.Claim && e.At.After(before.History[e.Seq-2].At)
+	})
+	if w.wasExtendedWhileDated(before) || wasClaimedLater {
 		settled = append(settled, "due step")
 	}
 	w.procedure = next
