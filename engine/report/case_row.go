@@ -69,8 +69,8 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 		row.Due = cal.DueDate(due)
 	}
 
-	// Show the first result, by which the period counts the case, unless the period has seen its replacement.
-	if h := own.History; h.CountsByFirstResult() && (row.Decided == 0 || date(h.Entries[h.LastReissue()-1].At) > last) {
+	// If the result was withdrawn only after the period, show the first result, by which the period counts the case.
+	if h := own.History; h.CountsByFirstResult() && date(h.Entries[h.LastReissue()-1].At) > last {
 		row.Decided = date(h.CountedResolved())
 		if due := h.DueOfFirstResult(); !due.IsZero() {
 			row.Due = cal.DueDate(due)
