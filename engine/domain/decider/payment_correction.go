@@ -92,7 +92,8 @@ func (d *env) correctFields(now time.Time) []Field {
 func (d *env) enteredPayment(seq int64) time.Time {
 	switch {
 	case d.rules().KeepsCashBook():
-		return d.c.Payment(cmp.Or(seq, d.c.LatestPayment().Seq)).Entered
+		row := d.c.Payment(cmp.Or(seq, d.c.LatestPayment().Seq))
+		return d.c.Payment(row.Of).Entered // raising an amount does not enter the payment anew
 	case d.c.HasOwnPayment():
 		return d.c.LastPaymentEntered()
 	}

@@ -305,3 +305,14 @@ func TestAmountAddedToAColleaguesPaymentNamesItsRequesterInTheBookAndTheAudit(t 
 	d.wantFees(2, 2, 27000, "theo đề nghị của oanh")
 	d.wantAudited(id, "7,000 VND was added to what “em” took, confirmed by “nam”")
 }
+
+func TestRaisedPaymentCannotBeDatedAfterItsFirstEntry(t *testing.T) {
+	d := newDeskOfTwo(t)
+	id := d.receivePriced("An", march(2, 9))
+	d.take(id, "oanh", 20000, march(3, 9))
+	d.confirmed(id, because(engine.Correct, "oanh", march(5, 9), "fee_paid", "27000"))
+
+	expect(d.City, "needs", id, because(engine.Correct, "oanh", march(5, 10), engine.KeyStated, "2026-03-04T09:00"))
+	d.confirmed(id, because(engine.Correct, "oanh", march(5, 10), engine.KeyStated, "2026-03-02T15:00"))
+	d.wantRows("2 oanh 20000", "2 oanh 7000")
+}
