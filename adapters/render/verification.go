@@ -206,7 +206,7 @@ func verificationText(v Verification, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	for _, divergence := range v.Divergences {
 		isShown := func(row GridRow) bool { return row.Differs && row.Procedure == divergence.Procedure }
-		if slices.ContainsFunc(v.grid.Rows, isShown) {
+		if (divergence.Kind == "version" || divergence.Kind == "absent") && slices.ContainsFunc(v.grid.Rows, isShown) {
 			continue
 		}
 		p.Line("%s: %s", cmp.Or(divergence.Procedure, strings.Join(v.Sources, ", ")), divergence.Message)
