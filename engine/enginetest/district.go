@@ -174,7 +174,7 @@ func hostUnits(defs []*procedure.Definition) map[string][]string {
 	hosts := map[string][]string{}
 	for _, def := range defs {
 		for _, state := range def.States {
-			for _, child := range state.Opens {
+			for _, child := range def.Opens(&state) {
 				if child.At == "" { // the request does not say where the child case is sent
 					continue
 				}

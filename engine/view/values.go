@@ -8,6 +8,8 @@ import "fmt"
 //   - int64 for an integer or money
 //   - bool for a boolean
 //   - string for any other field, such as "1250.5" for a decimal or "2026-03-02" for a date
+//   - []Values for a list of records, each with its item's number as an int64 under "n"
+//   - []any for a list of single values
 //
 // A field without a value has no key.
 type Values map[string]any
@@ -19,4 +21,10 @@ func (v Values) Text(name string) string {
 		return ""
 	}
 	return fmt.Sprint(value)
+}
+
+// Records returns the items of the named list of records, or nil if the field has no value or is no such list.
+func (v Values) Records(name string) []Values {
+	records, _ := v[name].([]Values)
+	return records
 }

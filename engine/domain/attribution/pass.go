@@ -410,10 +410,8 @@ func (r *passReader) askedParty(request *casefile.Child) Participant {
 // with the "at" key where it declares the request. If it does not, officeName returns the request's own name.
 func (r *passReader) officeName(request *casefile.Child) string {
 	for _, state := range r.Machine.States {
-		for _, declared := range state.Opens {
-			if declared.Name == request.Name && declared.At != "" {
-				return declared.At
-			}
+		if declared := request.DeclaredBy(state); declared != nil && declared.At != "" {
+			return procedure.FieldOf(declared.At)
 		}
 	}
 	return request.Name

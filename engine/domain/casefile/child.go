@@ -29,6 +29,8 @@ type Child struct {
 	// IsBinding means that an officer chose to ask this office, and that the parent must wait for the answer and
 	// respect an objection.
 	IsBinding bool
+	// ForEach names a list if the request is about one of its items; see [Child.Item].
+	ForEach string `json:",omitempty"`
 	// AtDesk is set if the other office could not be asked directly, so that the parent's district records the office's
 	// answer itself. The value says why.
 	AtDesk journal.DeskReason
@@ -135,6 +137,10 @@ func (c *Case) addChildren(entry *journal.Entry) {
 		isAskedWithoutTransition = c.Child(entry.Child.ID).IsAskedWithoutTransition
 	}
 
+	var seen *Values
+	if len(entry.ChildRequests) > 0 {
+		seen = c.currentValues()
+	}
 	for i := range entry.ChildRequests {
 		req := &entry.ChildRequests[i]
 		c.Children = append(c.Children, Child{
@@ -146,6 +152,7 @@ func (c *Case) addChildren(entry *journal.Entry) {
 			State:     c.State,
 			IsSteps:   req.IsSteps,
 			IsBinding: req.IsBinding,
+			ForEach:   req.ForEach,
 			AtDesk:    req.AtDesk,
 			Due:       req.Due,
 			Requested: entry.Seq,
@@ -157,7 +164,7 @@ func (c *Case) addChildren(entry *journal.Entry) {
 			IsAskedWithoutTransition: isAskedWithoutTransition,
 			SentData:                 req.Data,
 			SentDocuments:            req.Documents,
-			Seen:                     c.currentValues(),
+			Seen:                     seen,
 		})
 	}
 }
@@ -171,7 +178,7 @@ func (c *Case) addChildren(entry *journal.Entry) {
 func (c *Case) Requires(m *procedure.Machine, cal *calendar.Calendar, name string) bool {
 	now := Facts{Case: c, Instant: c.At, Calendar: cal}
 	return slices.ContainsFunc(m.States, func(state *procedure.State) bool {
-		declared := state.Child(name)
+		declared := now.Declared(state, name)
 		return declared != nil && now.IsRequiredBy(state, declared)
 	})
 }

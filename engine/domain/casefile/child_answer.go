@@ -51,3 +51,8 @@ func (c *Case) BeforeAnswer(request, field string) (journal.FieldValue, bool) {
 	}
 	return journal.FieldValue{}, false
 }
+
+// isFromAnswer reports whether the field's present value is from the answer to any request.
+func (c *Case) isFromAnswer(field string) bool {
+	return slices.ContainsFunc(c.Fold.answered, func(f answeredField) bool { return f.before.Name == field })
+}

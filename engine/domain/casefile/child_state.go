@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/journal"
@@ -101,6 +102,7 @@ func (ch *Child) IsSetAside() bool { return ch.Rollback != RollbackNone }
 func (ch *Child) end(e *journal.Entry) {
 	ch.EndedSeq, ch.EndState, ch.Outcome, ch.EndedAt = e.Seq, e.Child.State, e.Child.Outcome, e.Child.EndedAt
 	ch.HasReason = !ch.IsSteps && !e.Reason.IsZero()
+	ch.Unit = cmp.Or(ch.Unit, e.Child.Unit)
 	switch {
 	case e.Child.IsDeclined:
 		ch.Progress = ChildDeclined

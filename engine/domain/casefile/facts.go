@@ -129,12 +129,12 @@ func (f *Facts) Expired(declared string) bool {
 }
 
 // IsRequiredBy reports whether the case must ask another office for its opinion. declared is one of the child cases
-// that state declares. The result is false unless that child is a request for an opinion.
+// that state declares. The result is false unless that child asks for an opinion, or is about an item.
 //
 // The opinion is required once the case has entered the state. But if the child has a When condition that is false, the
 // opinion is required only while the office has an unresolved objection.
 func (f *Facts) IsRequiredBy(state *procedure.State, declared *procedure.Child) bool {
-	if !declared.IsOpinion() || f.Visits(state.Name) == 0 {
+	if (!declared.IsOpinion() && declared.Item == 0) || f.Visits(state.Name) == 0 {
 		return false
 	}
 	if declared.When == nil || f.Case.Objection(declared.Name) != nil {
@@ -170,7 +170,7 @@ func (f *Facts) Child(name string) (string, procedure.Outcome) {
 // order of request name. Guards use it to count agreements and objections.
 //
 // An extra opinion that an officer chose to ask for is included only if it is an objection, because otherwise an
-// officer could reach a quorum by asking friendly offices.
+// officer could reach a quorum by asking friendly offices. The same goes for the request of a removed item.
 func (f *Facts) Outcomes() []procedure.Outcome {
 	var names []string
 	for child := range f.Case.Requests {
@@ -193,6 +193,9 @@ func (f *Facts) isInOutcomes(ch *Child) bool {
 	if ch.IsAdvisory() {
 		isRead := !f.ReadsOnlyCurrent || f.Case.IsCurrent(ch)
 		return isRead && f.Case.Objects(ch)
+	}
+	if f.IsOfRemovedItem(ch) {
+		return f.Case.Objects(ch)
 	}
 	return !ch.IsSteps // an office that does steps answers with a transition, not with an opinion
 }

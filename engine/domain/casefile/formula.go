@@ -163,9 +163,10 @@ func (f *Facts) WithPersonal(
 	}
 
 	inputs := personalFacts{f, map[string]procedure.Value{}}
-	for _, name := range formula.PersonalInputs {
+	for _, value := range slices.Concat(f.Case.Data, f.drafted()) {
+		name := value.Name
 		stored := f.FieldValue(name)
-		if stored == nil {
+		if stored == nil || !formula.ReadsPersonal(name) || f.isRemovedCell(name) {
 			continue
 		}
 		text := textOf(stored)

@@ -45,14 +45,14 @@ func childID(parent, name string, seq int64) string {
 // for an opinion or for other work, and is opened when the case enters the destination state. The command is refused if
 // it names an invalid unit, or omits a unit that the actor has to choose.
 func (d *decider) checkChildUnits(to *procedure.State, choice unitChoice) (refused error) {
-	var opens []procedure.Child
+	var opens []*procedure.Child
 	if to != nil { // nil if the transition stays in its state, and so opens no children
-		opens = to.Opens
+		opens = slices.Collect(d.facts.Opens(to))
 	}
 
 	// Refuse a unit for a child that the state does not declare, rather than silently ignore it.
 	for _, named := range choice.children {
-		if !slices.ContainsFunc(opens, func(c procedure.Child) bool { return c.Name == named.Child }) {
+		if !slices.ContainsFunc(opens, func(c *procedure.Child) bool { return c.Name == named.Child }) {
 			refused = joinRefusals(refused, d.refuseUnit(casefile.UnitPrefix+named.Child))
 		}
 	}
@@ -60,8 +60,7 @@ func (d *decider) checkChildUnits(to *procedure.State, choice unitChoice) (refus
 	// Check the unit of each child case that will be opened; addressOf fails if the unit is invalid. Skip children in
 	// which another office carries out steps of this procedure. They are not always opened, so requestSteps checks
 	// their units instead.
-	for i := range opens {
-		declared := &opens[i]
+	for _, declared := range opens {
 		isAsked, err := d.asks(declared, choice)
 		if err != nil { // requestChildren reports a condition that cannot be evaluated
 			continue
@@ -78,8 +77,7 @@ func (d *decider) checkChildUnits(to *procedure.State, choice unitChoice) (refus
 // given journal entry. A child case asks another office for an opinion or for other work. If an earlier request for the
 // same child is still open, it is cancelled. choice holds any units that the command chose for the children.
 func (d *decider) requestChildren(entry *journal.Entry, to *procedure.State, choice unitChoice) error {
-	for i := range to.Opens {
-		declared := &to.Opens[i]
+	for declared := range d.facts.Opens(to) {
 		// This child asks another office to do the state's work. It has no condition, and requestSteps decides whether
 		// it can be sent.
 		if declared.IsSteps() {
@@ -127,6 +125,7 @@ func (d *decider) newChildRequest(
 		InOtherDistrict: district != d.c.District,
 		Unit:            unit,
 		IsSteps:         declared.IsSteps(),
+		ForEach:         declared.ForEach,
 	}
 
 	// Officers who are barred from a confidential case are barred from its children in this district too.
@@ -159,12 +158,13 @@ func (d *decider) passToChild(req *journal.ChildRequest, declared *procedure.Chi
 		req.Classes = d.facts.Classes()
 	}
 
+	if declared.IsFollowUp() {
+		req.Data = d.removedItem(declared)
+	}
+
 	for _, pair := range declared.With {
-		if fieldValue := d.facts.FieldValue(pair.From); fieldValue != nil {
-			renamed := *fieldValue
-			renamed.Name = pair.To
-			renamed.Source = "" // the other case has not computed the value
-			req.Data = append(req.Data, renamed)
+		if values := d.facts.Values(pair.From); values != nil {
+			req.Data = appendRenamed(req.Data, values, []procedure.Pair{pair})
 			continue
 		}
 
@@ -290,6 +290,9 @@ func (d *decider) childEnded(now time.Time) error {
 	entry.Child.Followed = end.Followed
 	entry.Child.IsCrossed = d.isCrossed(child, end)
 	entry.IsSilence = end.IsSilent
+	if child.ForEach != "" && child.Unit == "" && end.Outcome == procedure.Refused {
+		entry.Child.Unit = end.Unit
+	}
 	// If the child's office did the work of one of this case's states, it answers by choosing this case's next
 	// transition. Its values reach this case only with that transition; see offerAnswer.
 	if child.IsSteps {
@@ -336,11 +339,12 @@ func (d *decider) childEnded(now time.Time) error {
 // values are skipped. list must be sorted by name, and so is the result.
 func appendRenamed(list, values []journal.FieldValue, pairs []procedure.Pair) []journal.FieldValue {
 	for _, pair := range pairs {
-		if found := journal.FindFieldValue(values, pair.From); found != nil {
-			renamed := *found
-			renamed.Name = pair.To
-			renamed.Source = "" // the other case has not computed the value
-			list = casefile.Upsert(list, renamed.Name, renamed, casefile.NameOfFieldValue)
+		for _, value := range values {
+			if name, isCopied := pair.Rename(value.Name); isCopied {
+				value.Name = name
+				value.Source = "" // the other case has not computed the value
+				list = casefile.Upsert(list, name, value, casefile.NameOfFieldValue)
+			}
 		}
 	}
 	return list
@@ -352,27 +356,7 @@ func returnedFields(m *procedure.Machine, ch *casefile.Child) []procedure.Pair {
 	if ch.IsDropped() {
 		return nil
 	}
-	return declaration(m, ch).Returns
-}
-
-// declaration returns the part of procedure m that declares the child case ch. If m does not declare ch, the result is
-// an empty declaration, and never nil.
-func declaration(m *procedure.Machine, ch *casefile.Child) *procedure.Child {
-	if ch.IsAdvisory() && m.Advisory() != nil {
-		return m.Advisory()
-	}
-	if state := m.State(ch.State); state != nil && ch.IsOpenedBy(state) {
-		return state.Child(ch.Name)
-	}
-
-	// An officer may ask another office for its opinion even in a state that does not declare that request. Any state's
-	// declaration will do, because they differ only in their conditions.
-	for _, state := range m.States {
-		if declared := state.Child(ch.Name); declared != nil && declared.IsOpinion() {
-			return declared
-		}
-	}
-	return &procedure.Child{}
+	return ch.Declaration(m).Returns
 }
 
 // parentEnded handles the engine's message to a child case that its parent has ended or no longer needs it. It writes

@@ -84,11 +84,11 @@ func (d *env) refuseIfAsker(officer string) error {
 // answer. Normally the officer needs a role that the procedure names. No role is required if:
 //
 //   - the request comes from another district, where the role's name may mean something else;
-//   - the request is ad hoc, and so can go to any unit (IsAdvisory); or
+//   - the request names a unit but no role, as an ad hoc one does; or
 //   - the unit only enters the answer of an outside office (AtDesk).
 func (d *env) isHeldInAnyRole() bool {
 	isFromElsewhere := d.c.Parent.District != d.c.District
-	return d.m.IsOpinion() && (isFromElsewhere || d.m.IsAdvisory() || d.c.AtDesk != "")
+	return d.m.IsOpinion() && (isFromElsewhere || d.m.AsksChosenUnit() || d.c.AtDesk != "")
 }
 
 // askedAssignee returns the assignee for a case that asks the given unit for its opinion. It is used when any officer

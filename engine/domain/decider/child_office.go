@@ -59,11 +59,14 @@ func (d *decider) addressOf(declared *procedure.Child, choice unitChoice) (distr
 	// destination (declared.At) is a role that no unit has, or is a field that holds a district. Refuse a unit in the
 	// command then, rather than silently ignore it.
 	hasUnits := len(d.unitsToAsk(declared)) > 0
-	if declared.IsRequest() && !hasUnits && choice.unitOf(declared.Name) != "" {
+	if declared.IsRequest() && declared.At != "" && !hasUnits && choice.unitOf(declared.Name) != "" {
 		return "", "", d.refuseUnit(casefile.UnitPrefix + declared.Name)
 	}
 
 	switch {
+	case declared.At == "" && declared.IsFollowUp():
+		district, unit = d.addressOfObjector(declared.Name)
+		return district, unit, nil
 	case declared.At == "": // the child opens in this district, and its own procedure determines the unit
 		return d.c.District, "", nil
 	case declared.IsAtField:
@@ -173,7 +176,7 @@ func (d *env) giveToDesk(req *journal.ChildRequest, entry *journal.Entry, why jo
 // Nothing is added if the case no longer waits for the opinion. An ad hoc request (IsAdvisory) is not replaced either,
 // unless the office has objected earlier and a new answer is needed to lift the objection.
 func (d *decider) askDeskInstead(entry *journal.Entry, declined *casefile.Child) error {
-	declared := declaration(d.m, declined)
+	declared := declined.Declaration(d.m)
 	isAwaited := !d.c.Ended() && d.c.IsCurrent(declined)
 	// If the procedure does not know the request, declared is empty and IsOpinion is false.
 	if !declared.IsOpinion() || !isAwaited {
@@ -189,6 +192,7 @@ func (d *decider) askDeskInstead(entry *journal.Entry, declined *casefile.Child)
 		Name:      declined.Name,
 		Procedure: declared.Procedure,
 		IsBinding: declined.IsBinding,
+		ForEach:   declined.ForEach,
 	}
 	if declined.IsAdvisory() { // keep the date that the officer chose, because the procedure sets no limit
 		req.Limit = declined.Limit

@@ -70,14 +70,16 @@ func (d *decider) redirect(e *journal.Entry, hasOtherOffice bool, opinions []*pr
 // misdirectedOpinions finds the open requests for opinions that went to the wrong district, and returns their
 // declarations. A request can take its district from a field of the case, and is misdirected if that field has since
 // changed. The result is nil once the case is finally decided (see isDecided), because no more opinions are needed.
+//
+// It skips the requests for items, which missingOpinions repeats after any change to their item.
 func (d *decider) misdirectedOpinions() (all []*procedure.Child) {
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
-		if child.IsSteps || !child.Open() || !d.c.IsCurrent(child) {
+		if child.IsSteps || child.ForEach != "" || !child.Open() || !d.c.IsCurrent(child) {
 			continue
 		}
 
-		declared := declaration(d.m, child)
+		declared := child.Declaration(d.m)
 		isMisdirected := declared.IsAtField && d.districtInField(declared) != d.c.AddresseeOf(i)
 		if isMisdirected && !d.isDecided() {
 			all = append(all, declared)

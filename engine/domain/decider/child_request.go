@@ -96,9 +96,9 @@ func declaresRequest(m *procedure.Machine, name string) bool {
 // element per name. An opinion can be asked for in any state. Other requests can be made only in the state that
 // declares them, because they rely on the work done before that state.
 func (d *env) askableRequests() (list []*procedure.Child) {
+	now := casefile.Facts{Case: d.c}
 	for _, state := range d.m.States {
-		for i := range state.Opens {
-			declared := &state.Opens[i]
+		for declared := range now.Opens(state) {
 			isAskable := declared.IsOpinion() || state.Name == d.c.State
 			hasSameName := func(other *procedure.Child) bool { return other.Name == declared.Name }
 			if isAskable && !slices.ContainsFunc(list, hasSameName) {
@@ -385,7 +385,7 @@ func (d *decider) extendRequest(e *journal.Entry) error {
 // isExtensible reports whether this case sets the due date of its child case ch, and so may extend it. That is true if
 // the child was opened to give an opinion, or to carry out some of this case's steps. It is false if the child runs a
 // procedure of its own, with its own time limits.
-func (d *env) isExtensible(ch *casefile.Child) bool { return declaration(d.m, ch).IsRequest() }
+func (d *env) isExtensible(ch *casefile.Child) bool { return ch.Declaration(d.m).IsRequest() }
 
 // recallRequest handles an officer's command to cancel an open request to another office. That office works on the
 // request in a child case. recallRequest completes and emits the new journal entry e, which tells the child case that
@@ -433,7 +433,7 @@ func (d *decider) checkRecall(child *casefile.Child, officer string) error {
 // cancel the request. For a request for an opinion (IsRequest), [casefile.Case.Requires] decides. A child that runs a
 // procedure of its own is required as long as the condition for opening it still holds.
 func (d *decider) isIndispensable(child *casefile.Child) bool {
-	declared := declaration(d.m, child)
+	declared := child.Declaration(d.m)
 	if declared.IsRequest() {
 		return d.requires(child.Name)
 	}
@@ -459,7 +459,7 @@ func (d *env) requestObstacle(to *procedure.Machine) i18n.Text {
 				return i18n.T("the new version has a request “%s”, but the case already uses that name for an advisory opinion", child.Name)
 			}
 		case d.c.IsOpenRequest(child):
-			if !takesAnswers(declaration(to, child), declaration(d.m, child)) {
+			if !takesAnswers(child.Declaration(to), child.Declaration(d.m)) {
 				return i18n.T("the request “%s” is still open, and the new version lacks that request or one of its possible answers", child.Name)
 			}
 		}
@@ -481,10 +481,16 @@ func takesAnswers(newChild, oldChild *procedure.Child) bool {
 }
 
 // officeTitle returns the display title of the office that receives the given request. If the procedure names no
-// office, it returns the request's name.
+// office, it returns the request's name. It adds the item, if the office alone does not tell the requests of a list apart.
 func (d *env) officeTitle(declared *procedure.Child) i18n.Text {
-	if declared.At == "" {
+	list := d.m.Field(declared.ForEach)
+	switch {
+	case declared.Item == 0 && declared.At == "":
 		return i18n.Verbatim(declared.Name)
+	case declared.Item > 0 && (declared.At == "" || declared.IsAtField):
+		return list.ItemTitle(declared.Item)
+	case declared.Item > 0 && (declared.AtColumn == "" || !list.IsSet()):
+		return i18n.T("%s (%s)", d.m.OfficeTitle(declared.At), list.ItemTitle(declared.Item))
 	}
 	return d.m.OfficeTitle(declared.At)
 }
@@ -495,7 +501,7 @@ func (d *env) officeTitle(declared *procedure.Child) i18n.Text {
 func (d *env) requestTitle(ch *casefile.Child) i18n.Text {
 	switch {
 	case !ch.IsAdvisory():
-		return d.officeTitle(declaration(d.m, ch))
+		return d.officeTitle(ch.Declaration(d.m))
 	case ch.District == d.c.District && ch.AtDesk == "":
 		return d.unitTitle(ch.Unit)
 	}

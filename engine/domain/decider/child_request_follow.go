@@ -85,7 +85,7 @@ func (d *decider) dueAfterPause(child *casefile.Child, pause calendar.Pause) (du
 //   - the parent was suspended at or after the timeout. This rule covers a reopened child, which may never have had a
 //     notice.
 func (d *env) isCrossed(child *casefile.Child, end *ChildEnd) bool {
-	if !end.IsSilent || !declaration(d.m, child).IsOpinion() {
+	if !end.IsSilent || !child.Declaration(d.m).IsOpinion() {
 		return false
 	}
 	return end.Followed < child.Changes || d.c.Suspended() || end.At.Before(child.SuspendedUntil)

@@ -113,7 +113,7 @@ func (d *decider) followOpinionLimits(e *journal.Entry) error {
 		if !isRunning || isOverdue || child.IsAdvisory() {
 			continue
 		}
-		declared := declaration(d.m, child)
+		declared := child.Declaration(d.m)
 		if !declared.IsOpinion() {
 			continue
 		}

@@ -27,17 +27,18 @@ import (
 
 // missingOpinions returns the opinions of other offices that the case still has to ask for. An opinion is missing if
 // the case's values require it, and it was never requested or its request was recalled. It is also missing if its
-// request timed out unfairly, for example while this case was suspended; see isCrossed and wasCutShort.
+// request timed out unfairly, for example while this case was suspended; see isCrossed and wasCutShort. The
+// request for an item counts as an opinion here, and is also missing if the item has changed.
 //
 // entering is the state that the case is about to enter, or nil. Opinions that will be requested on entry to that state
 // are left out.
 func (d *decider) missingOpinions(entering *procedure.State) (missing []*procedure.Child) {
 	for _, state := range d.m.States {
-		for i := range state.Opens {
-			declared := &state.Opens[i]
+		for declared := range d.facts.Opens(state) {
 			current := casefile.CurrentAmong(d.c.Children, declared.Name)
-			hasRequest := current != nil && !current.IsRecalled() && !d.wasCutShort(current, declared)
-			isAskedOnEntry := entering != nil && entering.Child(declared.Name) != nil
+			hasRequest := current != nil && !current.IsRecalled() && !d.wasCutShort(current, declared) &&
+				!d.facts.IsOutdated(current, declared)
+			isAskedOnEntry := entering != nil && entering.Child(declared.Key()) != nil
 			// Several states may declare one opinion.
 			isListed := slices.ContainsFunc(missing, func(other *procedure.Child) bool { return other.Name == declared.Name })
 			if hasRequest || isAskedOnEntry || isListed {
@@ -67,7 +68,7 @@ func (d *decider) checkNothingRequired(way route) error {
 	if len(missing) == 0 {
 		return nil
 	}
-	office := d.m.OfficeTitle(missing[0].At)
+	office := d.officeTitle(missing[0])
 	reason := i18n.T("the result needs an opinion from “%s”, but that office has not been asked; ask it first, or correct the case's details if they are wrong", office)
 	return d.refuse(casefile.CodeRequired, reason, missing[0].Name)
 }
@@ -95,6 +96,9 @@ func (d *decider) followFacts() error {
 
 	d.setFacts(nil, "", d.c.At)
 	d.setView(d.c.At)
+	if err := d.recallRemoved(); err != nil {
+		return err
+	}
 	if err := d.redirectRequests(); err != nil {
 		return err
 	}

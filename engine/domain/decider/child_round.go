@@ -21,7 +21,7 @@ import (
 //     current.
 //   - An opinion that is open or agreed is requested again only if a value or document that the office has seen has
 //     changed, if its objection stands, or if the officer names another unit. A child case with a procedure file of its
-//     own is always requested again.
+//     own is always requested again, unless it is about an item; see child_item.go.
 //   - A new answer replaces the values of the old answer. A field for which it has no value goes back to what it was
 //     before the request was first answered. Silence and a recall change nothing.
 //   - An objection stands until a later request of the same name ends with the outcome done. A timeout, a recall or a
@@ -65,12 +65,12 @@ func reliesOn(state *procedure.State, trans *procedure.Transition, ch *casefile.
 // The condition ch.When decides, with two exceptions:
 //
 //   - An office that has objected is always asked again, so that the objection can be resolved.
-//   - An opinion is not requested if that would only repeat the previous request; see hasSameQuestion.
+//   - An opinion or the request for an item is not sent if it would only repeat the previous one; see hasSameQuestion.
 func (d *decider) asks(ch *procedure.Child, choice unitChoice) (bool, error) {
 	if d.c.Objection(ch.Name) != nil {
 		return true, nil
 	}
-	if ch.IsOpinion() && d.hasSameQuestion(ch, choice) {
+	if (ch.IsOpinion() || ch.Item > 0) && d.hasSameQuestion(ch, choice) {
 		return false, nil
 	}
 	return d.evalGuard(ch.When)
@@ -83,7 +83,7 @@ func (d *decider) hasSameQuestion(declared *procedure.Child, choice unitChoice) 
 	current := casefile.CurrentAmong(d.c.Children, declared.Name)
 	// A request is set aside if it was reopened after the case had acted on its answer. Its later answers are ignored,
 	// so a new request is needed.
-	if current == nil || current.IsSetAside() {
+	if current == nil || current.IsSetAside() || d.facts.IsOutdated(current, declared) {
 		return false
 	}
 	hasAgreed := current.IsAnswer(procedure.Done) && !d.wasCutShort(current, declared)
@@ -107,7 +107,7 @@ func (d *decider) hasSameQuestion(declared *procedure.Child, choice unitChoice) 
 	var again journal.ChildRequest
 	d.passToChild(&again, declared)
 	isSameValue := func(a, b journal.FieldValue) bool { return a.Input() == b.Input() }
-	hasSameValues := slices.EqualFunc(again.Data, current.SentData, isSameValue)
+	hasSameValues := slices.EqualFunc(withoutOwnList(again.Data, declared), withoutOwnList(current.SentData, declared), isSameValue)
 	return hasSameValues && slices.Equal(again.Documents, current.SentDocuments)
 }
 
@@ -126,6 +126,9 @@ func (d *decider) hasChangedInSight(request *casefile.Child) bool {
 		isName := isRequired && field.Type == procedure.String && len(request.SentDocuments) > 0
 		if (field.Personal && !isName) || isFee || !d.m.Open.AcceptsInput(field.Name) {
 			return false
+		}
+		if field.Type == procedure.List {
+			return d.hasListChangedInSight(request, &field)
 		}
 		return d.hasChangedSince(request, field.Name)
 	})
@@ -163,7 +166,7 @@ func (d *env) takeBackOldAnswer(e *journal.Entry, child *casefile.Child) {
 // The list is narrower if a unit has objected to an earlier request of the same name. Until that objection is resolved,
 // only that unit or its successors can be asked, provided that any of them still has the role.
 func (d *env) unitsToAsk(ch *procedure.Child) []string {
-	if ch.IsAtField { // the district in the field chooses its own unit
+	if ch.IsAtField || (ch.At == "" && ch.IsFollowUp()) { // a district chooses its own unit, and an objector is known
 		return nil
 	}
 

@@ -221,6 +221,8 @@ type ChildEnd struct {
 	// IsDeclined means that the child was never opened, because its district did not accept the parent's request to
 	// open it. Outcome is then Cancelled, and At is the time of that request.
 	IsDeclined bool
+	// Unit is the unit that had the child before it ended, or "".
+	Unit string
 }
 
 // Sender identifies the source of a message between a parent case and its child: the sending case, and the journal

@@ -193,7 +193,7 @@ func (d *env) choosesOtherwise(transition casefile.PastTransition) bool {
 	return way.to != nil && slices.ContainsFunc(way.to.Opens, func(child procedure.Child) bool {
 		wasNeeded, _ := wrong.evalGuard(child.When) // a guard that cannot be evaluated opens no child
 		isNeeded, _ := right.evalGuard(child.When)
-		return isNeeded && !wasNeeded && !child.IsOpinion()
+		return isNeeded && !wasNeeded && !child.IsOpinion() && child.ForEach == ""
 	})
 }
 

@@ -67,7 +67,7 @@ func PassOn(m *procedure.Machine, c *casefile.Case, e *journal.Entry) []PassedCo
 func correctionForChild(
 	m *procedure.Machine, c *casefile.Case, e *journal.Entry, child *casefile.Child,
 ) PassedCorrection {
-	pairs := declaration(m, child).With
+	pairs := child.Declaration(m).With
 	passed := PassedCorrection{
 		To:   journal.CaseRef{Case: child.ID, District: child.District},
 		From: c.ID,

@@ -30,7 +30,9 @@ func checkCorrect(c *casefile.Case) i18n.Text {
 func correctNeeds(m *procedure.Machine, c *casefile.Case) []procedure.Need {
 	var needs []procedure.Need
 	for i := range c.Data {
-		needs = append(needs, procedure.Need{Name: c.Data[i].Name, Optional: true})
+		if name := c.Data[i].Name; name == procedure.FieldOf(name) { // a list stands for its cells
+			needs = append(needs, procedure.Need{Name: name, Optional: true})
+		}
 	}
 	for i := range c.Documents {
 		needs = append(needs, procedure.Need{Name: c.Documents[i].Name, Optional: true})
@@ -131,7 +133,7 @@ func (d *env) isMinorCorrection(e *journal.Entry) bool {
 func (d *env) isSubjectOfAnswer(doc journal.Document) bool {
 	isPassed := func(p procedure.Pair) bool { return p.From == doc.Name }
 	return slices.ContainsFunc(d.c.Children, func(ch casefile.Child) bool {
-		return !ch.Open() && d.c.IsCurrent(&ch) && slices.ContainsFunc(declaration(d.m, &ch).With, isPassed)
+		return !ch.Open() && d.c.IsCurrent(&ch) && slices.ContainsFunc(ch.Declaration(d.m).With, isPassed)
 	})
 }
 
@@ -185,7 +187,8 @@ func (d *decider) correct(draft *journal.Entry) error {
 	if err := cmp.Or(d.checkPaymentTime(draft), d.checkCorrectedAmount(draft)); err != nil {
 		return err
 	}
-	if err := d.checkRemovals(draft.Data...); err != nil { // the case may have come to need a value since the request
+	// The case may have come to need a value since the request, or its items may have changed.
+	if err := cmp.Or(d.checkRemovals(draft.Data...), d.checkLists(draft)); err != nil {
 		return err
 	}
 	// Refuse a value that is unchanged. The case has only salted hashes of personal values and documents, so a personal
@@ -193,9 +196,10 @@ func (d *decider) correct(draft *journal.Entry) error {
 	for i := range draft.Data {
 		fieldValue := &draft.Data[i]
 		old := journal.FindFieldValue(d.c.Data, fieldValue.Name)
-		if old != nil && old.Input() == fieldValue.Input() && !fieldValue.IsComputed() {
+		if old != nil && old.Input() == fieldValue.Input() && !fieldValue.IsComputed() && !d.changesList(draft, old.Name) {
+			name := procedure.FieldOf(old.Name)
 			return withArg(
-				d.refuse(casefile.CodeNeeds, textUnchanged(d.titleOf(fieldValue.Name)), fieldValue.Name),
+				d.refuse(casefile.CodeNeeds, textUnchanged(d.titleOf(name)), name),
 				"problem", "unchanged",
 			)
 		}

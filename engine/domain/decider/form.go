@@ -536,9 +536,8 @@ func (d *decider) addUnitFields(option *Option, now time.Time, way route) (err e
 // Some child cases delegate steps of their parent to another office. A confidential case does not delegate its steps,
 // so it gets no field for such a child.
 func (d *decider) addChildUnitFields(option *Option, to *procedure.State) (choice unitChoice) {
-	asked := map[string]int{} // counts the fields for each role, so that their titles differ
-	for i := range to.Opens {
-		child := &to.Opens[i]
+	asked := map[string]int{} // counts the fields for each office, so that their titles differ
+	for child := range d.facts.Opens(to) {
 		units := d.unitsToAsk(child)
 		isRequested, err := d.asks(child, choice)
 		if err != nil {
@@ -550,9 +549,9 @@ func (d *decider) addChildUnitFields(option *Option, to *procedure.State) (choic
 		}
 
 		choice.children = d.cmd.Units
-		title := d.m.OfficeTitle(child.At)
-		asked[child.At]++
-		if n := asked[child.At]; n > 1 {
+		title := d.officeTitle(child)
+		asked[title.EN]++
+		if n := asked[title.EN]; n > 1 {
 			title = i18n.T("%s, no. %d", title, n)
 		}
 		field := d.unitField(child.Name, title, childUnitField, units, choice.unitOf(child.Name))

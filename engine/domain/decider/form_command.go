@@ -94,7 +94,7 @@ func trimToForm(option *Option, cmd *Command) *Command {
 
 	out := *cmd
 	out.Inputs = slices.DeleteFunc(slices.Clone(cmd.Inputs), func(in journal.Input) bool {
-		return !in.IsRemoval && !isFilled(in.Name, valueField, reasonField)
+		return !in.IsRemoval && !isFilled(procedure.FieldOf(in.Name), valueField, reasonField)
 	})
 	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), func(doc journal.Document) bool {
 		return !isFilled(doc.Name, documentField)

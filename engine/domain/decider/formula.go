@@ -195,7 +195,7 @@ func (d *env) mayWaive(field *procedure.Field) bool {
 // the two answers give its date away. An answer that the procedure's rules need is recorded all the same.
 func (d *env) wouldRevealInput(formula *procedure.Formula, e *journal.Entry) bool {
 	name := formula.Field.Name
-	isPersonalInput := func(v journal.FieldValue) bool { return slices.Contains(formula.PersonalInputs, v.Name) }
+	isPersonalInput := func(v journal.FieldValue) bool { return formula.ReadsPersonal(v.Name) }
 	readsAnswer := func(f *procedure.Formula) bool { return f.Reads(name) }
 	isNeeded := d.m.Reads(name) || slices.ContainsFunc(d.m.Formulas, readsAnswer)
 	return formula.IsPersonal() && !isNeeded && !slices.ContainsFunc(e.Data, isPersonalInput)
@@ -344,7 +344,7 @@ func (d *env) refuseFormula(formula *procedure.Formula, e *journal.Entry, why i1
 	for _, values := range [][]journal.FieldValue{e.Data, d.c.Data} {
 		var titles []i18n.Text
 		for _, value := range values {
-			if formula.Reads(value.Name) && !value.IsComputed() {
+			if formula.Reads(value.Name) && !value.IsComputed() && value.Name == procedure.FieldOf(value.Name) {
 				titles = append(titles, i18n.T("“%s”", d.titleOf(value.Name)))
 			}
 		}

@@ -58,7 +58,14 @@ func (d *env) isRemovable(field *procedure.Field) bool {
 // whyIndispensable returns why the command may not remove the value of field, or a zero text if it may.
 func (d *env) whyIndispensable(field *procedure.Field) i18n.Text {
 	trans := d.m.State(d.c.State).Transition(d.cmd.Event) // nil for a correction
+	isCell := procedure.FieldOf(field.Name) != field.Name
 	switch {
+	case field.Type == procedure.List:
+		return i18n.T("it is a list; remove its items instead")
+	case isCell && field.Optional:
+		return i18n.Text{}
+	case isCell:
+		return i18n.T("every item needs it")
 	case isFeePaid(field) && (trans != nil || d.cmd.Event == journal.EventChildEnded):
 		return i18n.T("a payment is removed only by a correction that a head confirms")
 	case field.Name == procedure.Address && d.isSentBy(procedure.ResultByPost):

@@ -108,9 +108,9 @@ func changeOfStep(to *procedure.Machine, is, was *procedure.State) i18n.Text {
 // count the new step as visited.
 func addedRequest(to *procedure.Machine, is, was *procedure.State) i18n.Text {
 	for _, request := range is.Opens {
-		if was.Child(request.Name) == nil {
+		if old := was.Child(request.Key()); old == nil || old.ForEach != request.ForEach {
 			return i18n.T("the new version adds the request “%s” (%s) to the step “%s”, which the case entered without it",
-				request.Name, to.RequestTitle(request.Name), was.Title)
+				request.Key(), to.RequestTitle(request.Name), was.Title)
 		}
 	}
 	return i18n.Text{}
@@ -528,6 +528,9 @@ func (d *env) dataObstacle(to *procedure.Machine) i18n.Text {
 			newVersion := env{m: to}
 			return i18n.T("the new version needs the field or document “%s”, which the case does not have", newVersion.titleOf(name))
 		}
+	}
+	if cell := d.lackedColumn(to); cell != nil {
+		return i18n.T("the new version needs the field or document “%s”, which the case does not have", cell.Title)
 	}
 	return i18n.Text{}
 }

@@ -53,6 +53,8 @@ type ChildRequest struct {
 	// AtDesk is set if the asked office cannot receive this request for an opinion, and says why. The child is then
 	// opened in the parent's district, where Unit records the answer on the office's behalf.
 	AtDesk DeskReason
+	// ForEach names a list if the request is about one of its items. Name then ends in the item's number.
+	ForEach string
 }
 
 // AskersIn returns the officers of a district who may not answer the request r, because they made it themselves. It
@@ -195,4 +197,7 @@ type RelativeEvent struct {
 	// see [ChildRequest]. That office answers by choosing a transition for the parent. The entry's reason, values and
 	// documents reach the parent only with that transition.
 	IsSteps bool
+	// Unit is set in a ChildEnded entry if the child objects to an item, and its request named no unit. It is the unit
+	// that had the child last, and that is asked again if the item is removed.
+	Unit string
 }

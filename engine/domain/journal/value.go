@@ -2,6 +2,7 @@ package journal
 
 import (
 	"slices"
+	"sort"
 	"strconv"
 	"strings"
 	"time"
@@ -116,8 +117,13 @@ func (f Files) List() (files []Commitment) {
 	return files
 }
 
-// FindFieldValue returns a pointer to the element of list that holds the named field, or nil if there is none.
+// FindFieldValue returns a pointer to the element of list that holds the named field, or nil if there is none. A
+// list that has cells must be sorted by name.
 func FindFieldValue(list []FieldValue, field string) *FieldValue {
+	if strings.Contains(field, ".") { // a case may have thousands of cells
+		i := sort.Search(len(list), func(i int) bool { return list[i].Name >= field })
+		list = list[i:min(i+1, len(list))]
+	}
 	for i := range list {
 		if list[i].Name == field {
 			return &list[i]

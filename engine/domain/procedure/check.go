@@ -123,6 +123,14 @@ func (c *compiler) checkFieldDef(path string, field Field) {
 	if !c.checkOneOf(path+".type", field.Type, fieldTypes) {
 		return // the remaining checks depend on the type
 	}
+	if field.Optional || (field.Type != List && len(field.Columns) > 0) {
+		c.addError("C104 key", path)
+	}
+	if field.Type == List {
+		c.checkList(path, &field)
+		return
+	}
+
 	c.checkFieldInput(path, &field)
 
 	if field.Search && field.Personal { // personal values are always searchable, so the key is redundant

@@ -25,7 +25,7 @@ func (c *compiler) checkApplicant() {
 		}
 	}
 
-	for _, field := range c.m.Fields {
+	for _, field := range WithColumns(c.m.Fields) {
 		c.checkReturnedLimit(&field)
 	}
 }
@@ -63,9 +63,13 @@ func (c *compiler) checkApplicantsNeeds(transition *Transition, path string, nee
 		mayFill := field.MayFill(ByApplicant)
 		isSetByEngine := transition == c.m.Open && field.IsOnline()
 		switch {
-		case mayFill && field.By == "" && c.affectsLimit(field):
-			c.addError("C70", "data."+field.Name, field.Name)
-		case !mayFill && !need.Optional && !isSetByEngine:
+		case mayFill:
+			for _, value := range WithColumns([]Field{*field}) {
+				if value.By == "" && c.affectsLimit(&value) {
+					c.addError("C70", DeclarationPath(value.Name), value.Name)
+				}
+			}
+		case !need.Optional && !isSetByEngine:
 			c.addError("C70 office", path+".needs", field.Name)
 		}
 	}
@@ -90,7 +94,7 @@ func (c *compiler) checkReturnedLimit(field *Field) {
 		return
 	}
 	if c.inDescendant(field.Name, (*Child).returnedFrom, (*Machine).asksApplicantFor) {
-		c.addError("C70 returned", "data."+field.Name, field.Name)
+		c.addError("C70 returned", DeclarationPath(field.Name), field.Name)
 	}
 }
 
@@ -156,8 +160,8 @@ func (m *Machine) writtenChildren() (children []Child) {
 // opens.
 func (c *Child) passedAs(field string) (names []string) {
 	for _, pair := range c.With {
-		if pair.From == field {
-			names = append(names, pair.To)
+		if name, isPassed := pair.Rename(field); isPassed {
+			names = append(names, name)
 		}
 	}
 	return names

@@ -365,6 +365,7 @@ func (u *usedNames) addState(state *State) {
 // addChild adds to u the roles, documents and fields that a child case's declaration refers to, so that they are not
 // reported as unused. Examples are the role that handles the child, and the fields that are copied to it.
 func (u *usedNames) addChild(child *Child) {
+	u.facts = append(u.facts, child.ForEach)
 	if child.IsAtField {
 		u.facts = append(u.facts, child.At)
 	} else {

@@ -186,10 +186,7 @@ func (m *Transition) canStay() bool {
 // accepts reports whether the named field or document is an input, required or optional, of the transition or of any of
 // its branches.
 func (m *Transition) accepts(name string) bool {
-	takes := func(needs []Need) bool {
-		return slices.ContainsFunc(needs, func(n Need) bool { return n.Name == name })
-	}
-	return takes(m.Needs) || slices.ContainsFunc(m.Branches, func(b Branch) bool { return takes(b.Needs) })
+	return HasNeed(m.Needs, name) || slices.ContainsFunc(m.Branches, func(b Branch) bool { return HasNeed(b.Needs, name) })
 }
 
 // startsIn reports whether the timer can start when a case enters the state with index s.
@@ -318,6 +315,9 @@ func (kc knownCheck) checkBudget(path string, budget Budget, known nameSet) {
 //   - A child with its own procedure file needs a value for each required input.
 //   - A child that asks another office for an opinion needs the fields that choose the office and the time limit.
 func (kc knownCheck) checkChild(path string, child Child, known nameSet) {
+	if child.AtColumn != "" { // every item needs an office, whatever the child's condition
+		kc.require(path+".at", nil, child.AtColumn)
+	}
 	// A child can also delegate a state's work to another office. Its office and time limit are then declared on the
 	// state, where checkKnown checks them.
 	if child.IsOpinion() {
@@ -349,7 +349,7 @@ func (kc knownCheck) checkGuard(path string, guard *Guard, known nameSet) {
 	if celOf(guard) == nil {
 		return
 	}
-	visitReads(celOf(guard).expr, known, func(name string, there nameSet) { kc.require(path, there, name) })
+	celOf(guard).visitReads(celOf(guard).expr, known, func(name string, there nameSet) { kc.require(path, there, name) })
 }
 
 // require reports error C21 if a procedure uses the named field or document where it may not have a value yet. path is
@@ -357,7 +357,11 @@ func (kc knownCheck) checkGuard(path string, guard *Guard, known nameSet) {
 //
 // To help the author, the message shows a shortest route through the states on which the value is never supplied.
 func (kc knownCheck) require(path string, known nameSet, name string) {
-	if slices.Contains(kc.c.m.withComputed(known), name) {
+	if kc.c.m.isKnown(kc.c.m.withComputed(known), name) {
+		return
+	}
+	if name != FieldOf(name) {
+		kc.c.addError("C21 column", path, name)
 		return
 	}
 

@@ -33,7 +33,7 @@ func (c *compiler) checkLimit(path string, limit sla.Limit) {
 // checkAnchorField validates the field whose date a limit depends on. The field must not hold personal data (error
 // C20), because the due date in the journal would reveal it. Hours can be counted only from an instant (error C81).
 func (c *compiler) checkAnchorField(path string, limit sla.Limit) {
-	field := c.resolveField(path, limit.Field())
+	field := c.resolveField(path, FieldOf(limit.Field()))
 	switch {
 	case field == nil: // resolveField has reported it
 	case field.Type != Date && field.Type != Instant:

@@ -59,7 +59,7 @@ func (c *compiler) checkOffice(path string, state *StateDef) {
 func (c *compiler) checkOfficeName(path, at string) {
 	if !c.def.isAtField(at) {
 		c.checkRoleName(path, at)
-	} else if c.def.field(at).Type != District {
+	} else if c.def.field(at).Type != District || at != ColumnOf(at) {
 		c.addError("C04", path, at, wantOffice)
 	}
 }

@@ -23,14 +23,15 @@ func (c *compiler) checkRivalWriters(g *graph, s int, child *Child) {
 
 			for _, rival := range state.Opens {
 				// A request of the same name replaces the earlier one. Report two children of one state only once.
-				isOther := rival.Name != child.Name && (later != s || rival.Name < child.Name)
+				isOther := rival.Key() != child.Key() && (later != s || rival.Name < child.Name)
 				if isOther && fillsName(rival.Returns, pair.To) && c.mayBothHold(child.When, rival.When) {
 					c.warn("C91", path, rival.Name, child.Name, pair.To)
 				}
 			}
-			// Look only at the state that opens child. A case that has left it may have given up on the answer.
+			// Look only at the state that opens child. A case that has left it may have given up on the answer. A cell
+			// is safe too, because changing it repeats its item's request.
 			for _, transition := range state.Transitions {
-				if later == s && transition.canStay() && transition.accepts(pair.To) {
+				if later == s && child.ForEach == "" && transition.canStay() && transition.accepts(pair.To) {
 					args := []string{child.Name, transition.Event, pair.To}
 					c.add(Diagnostic{Code: "C91", Cause: "typed", Path: path, Args: args, Warning: true})
 				}

@@ -143,11 +143,17 @@ func (c *compiler) checkChildren() {
 			child := &state.Opens[i]
 			path := "states." + state.Name + ".opens." + child.Name
 
+			if !c.checkForEach(path, child) {
+				continue
+			}
+
 			isOpinion := c.isMissing(path+".procedure", child.Procedure != "")
-			if isOpinion {
-				c.checkOpinion(path, child)
-			} else {
-				c.checkWrittenChild(path, child)
+			for _, expanded := range c.def.expand(*child) {
+				if isOpinion {
+					c.checkOpinion(path, &expanded, child)
+				} else {
+					c.checkWrittenChild(path, &expanded)
+				}
 			}
 		}
 	}
@@ -249,7 +255,8 @@ func (c *compiler) coversOpening(child *ChildDef, childDef *Definition) bool {
 func (c *compiler) returnsMatch(child *ChildDef, childDef *Definition) bool {
 	for i, pair := range child.Returns {
 		isRepeated := fillsName(child.Returns[:i], pair.To)
-		if isRepeated || childDef.field(pair.From) == nil || !compatible(c.def, pair.To, childDef, pair.From) {
+		isCell := pair.From != FieldOf(pair.From)
+		if isRepeated || isCell || childDef.field(pair.From) == nil || !compatible(c.def, pair.To, childDef, pair.From) {
 			return false
 		}
 	}
@@ -276,9 +283,11 @@ func compatible(parent *Definition, parentName string, child *Definition, childN
 		return hasDocument(parent.Documents, parentName) && hasDocument(child.Documents, childName)
 	}
 
-	return parentField.Type == childField.Type &&
-		parentField.Personal == childField.Personal &&
-		slices.Equal(sortedSet(parentField.Values), sortedSet(childField.Values))
+	return holdsSameValues(parentField, childField) && hasSameColumns(parentField, childField)
+}
+
+func holdsSameValues(a, b *Field) bool {
+	return a.Type == b.Type && a.Personal == b.Personal && slices.Equal(sortedSet(a.Values), sortedSet(b.Values))
 }
 
 // opensTransitively reports whether a procedure opens the named procedure as a child case, directly or through its

@@ -121,7 +121,10 @@ func (c *compiler) checkSuspension(path string, transition *TransitionDef) {
 func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []IssuedDocument) {
 	needed := mapSlice(needs, func(n Need) string { return n.Name })
 	c.checkSet(path+".needs", needed, func(at, name string) {
-		if name != NeedReason && name != NeedLacks { // these two are built in, and need no declaration
+		switch {
+		case name != FieldOf(name):
+			c.addError("C105 cell", at, name)
+		case name != NeedReason && name != NeedLacks: // these two are built in, and need no declaration
 			c.checkNeed(at, name)
 		}
 	})

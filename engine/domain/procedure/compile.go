@@ -97,6 +97,9 @@ func (c *compiler) warn(code, path string, args ...string) {
 
 // add records the diagnostic f, unless the parser has already reported a problem that covers f.Path.
 func (c *compiler) add(f Diagnostic) {
+	for i, arg := range f.Args {
+		f.Args[i] = ShownName(arg)
+	}
 	if !c.isUnreadable(f.Path) {
 		c.diagnostics = append(c.diagnostics, f)
 	}
@@ -276,8 +279,8 @@ func (c *compiler) buildState(def *StateDef) *State {
 		state.WaitsFor = WaitsForProgram
 	}
 
-	for _, child := range sortedByName(def.Opens, func(o ChildDef) string { return o.Name }) {
-		state.Opens = append(state.Opens, c.buildChild(path+".opens."+child.Name, child))
+	for _, child := range sortedByName(c.def.Opens(def), func(o ChildDef) string { return o.Name }) {
+		state.Opens = append(state.Opens, c.buildChild(path+".opens."+writtenName(child.Name), child))
 	}
 	if def.At != "" {
 		c.buildOffice(path, def, state)
@@ -297,7 +300,7 @@ func (c *compiler) buildState(def *StateDef) *State {
 }
 
 func (c *compiler) buildChild(path string, def ChildDef) Child {
-	return Child{
+	child := Child{
 		Name:      def.Name,
 		Procedure: cmp.Or(def.Procedure, requestName(c.def.Name, def.Name)),
 		At:        def.At,
@@ -305,10 +308,21 @@ func (c *compiler) buildChild(path string, def ChildDef) Child {
 		Within:    c.buildBudget(path+".within", def.Within),
 		WarnAt:    sortedWarnings(def.WarnAt),
 		Silence:   def.Silence,
-		When:      c.buildGuard(path+".when", def.When),
 		With:      sortedPairs(def.With),
 		Returns:   sortedPairs(def.Returns),
+		ForEach:   def.ForEach,
+		AtColumn:  def.AtColumn,
 	}
+
+	list := c.def.field(def.ForEach)
+	switch {
+	case def.ForEach == "":
+		child.When = c.buildGuard(path+".when", def.When)
+	case list != nil && list.Type == List: // otherwise checkForEach reports an error
+		child.When = c.buildItemGuard(path+".when", def.When, list)
+		child.followUp = c.buildFollowUp(&child)
+	}
+	return child
 }
 
 // buildStateTransitions compiles the transitions of a state, and returns them sorted by event. The result includes a

@@ -76,13 +76,15 @@ func (gc *guardCheck) chooseDivision(e ast.Expr) {
 	}
 }
 
-// isDecimal reports whether e is a Decimal field, a literal with a point, or a number calculated from one of those.
+// isDecimal reports whether e is a Decimal field, a literal with a point, a sum, or a number calculated from one of those.
 func (gc *guardCheck) isDecimal(e ast.Expr) bool {
 	switch operator(e) {
 	case "":
 		field := gc.fieldRead(e)
 		isLiteral := e.Kind() == ast.LiteralKind && e.AsLiteral().Type() == types.DoubleType
 		return isLiteral || (field != nil && field.Type == Decimal)
+	case "sum":
+		return true
 	case operators.Conditional:
 		return slices.ContainsFunc(armsOf(e), gc.isDecimal)
 	case "size":

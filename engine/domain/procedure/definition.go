@@ -149,6 +149,8 @@ type ChildDef struct {
 	When      string
 	With      []Pair // values copied from the parent to the child when the child opens
 	Returns   []Pair // fields copied from the child to the parent when the child ends
+	ForEach   string // the list for each of whose items a child opens, or ""
+	AtColumn  string // set only by [Definition.Opens]; see [Child.AtColumn]
 }
 
 // PassesTrue is a special value of [Pair.From]. It sets a boolean field of a child case to true, instead of copying a
@@ -275,7 +277,7 @@ func (d *Definition) timer(name string) *TimerDef {
 }
 
 func (d *Definition) field(name string) *Field {
-	return find(d.Data, func(f Field) bool { return f.Name == name })
+	return findField(d.Data, name)
 }
 
 // isSet reports whether the file has a "within" key for this budget.

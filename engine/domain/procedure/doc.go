@@ -45,8 +45,8 @@
 //	             "documents": [NAME], "files": {DOCUMENT: files}, "internal": true, "language": INT,
 //	             "loop_policy": {"at_most": INT}, "open": move, "procedure": NAME, "roles": [NAME],
 //	             "states": {NAME: state}, "version": INT}
-//	field     = {"by": WORD, "computed": CEL, "max": BOUND, "min": BOUND, "pattern": REGEXP, "personal": true,
-//	             "search": true, "type": TYPE, "values": [NAME]}
+//	field     = {"by": WORD, "computed": CEL, "max": BOUND, "min": BOUND, "of": {NAME or "": field},
+//	             "optional": true, "pattern": REGEXP, "personal": true, "search": true, "type": TYPE, "values": [NAME]}
 //	files     = {"accept": [WORD], "max_size": BYTES}
 //	timer     = {"deadline": false, "paused_in": [STATE], "restarts": [EVENT], "starts": [STATE or EVENT],
 //	             "stops": [STATE], "warn_at": [warning], "within": [guarded]}
@@ -83,6 +83,9 @@
 //   - A NUMBER is a string, without trailing zeros in its fraction.
 //   - A guard is its source text, trimmed and normalised to Unicode NFC.
 //   - A child case refers to its procedure by name, not by hash.
+//   - A child case for each item of a list also has "for_each": LIST, and "at_column" if the item chooses the office.
+//     It names the item's columns as LIST.0.COLUMN, or LIST.0 for a single value, and so do the keys of the texts. If the
+//     item chooses a role, there is one child NAME-at-ROLE for each role.
 //   - A waiting state that gives a reason instead of a time limit has no "within".
 //   - Only a state with "at" has "follows", "steps" and "onward". "onward" is the first of the other office's
 //     transitions in the file. The state's "agency" is that office's title, and its "opens" omits the request to that

@@ -39,6 +39,11 @@ type Field struct {
 	Search bool
 	// Computed, if not empty, is the source of the [Formula] that gives the field its value.
 	Computed string
+	// Columns describes an item of a [List], in the order of the file. An item that is a single value has one column,
+	// whose Name is "". The list's Min and Max count its items.
+	Columns []Field
+	// Optional is set on a column that an item may lack.
+	Optional bool
 }
 
 // ValueTitle returns the display title for one of the values of an Enum field. If there is no title, it returns the
@@ -73,6 +78,9 @@ const (
 	// District is the ID of a district in the same province, or "other" for any other office. Such a field cannot be
 	// marked as personal data.
 	District Type = "district"
+
+	// List is a list of records or of single values; see [Field.Columns].
+	List Type = "list"
 )
 
 // OtherDistrict is a special value for fields of type [District]. It stands for any office outside the province's
@@ -106,7 +114,7 @@ func (t Type) Title() i18n.Text { return i18n.T(cmp.Or(typeTable[t].title, typeT
 // other fields is used. The zero Value means that the case has no value for the field. Values can be compared with ==.
 type Value struct {
 	Type Type
-	Text string    // for String, Enum, PersonalNumber, District, Decimal ("1250.5") and Date ("2026-03-01")
+	Text string    // for String, Enum, PersonalNumber, District, Decimal ("1250.5"), Date ("2026-03-01") and List
 	Int  int64     // for Integer, Money and Boolean (1 is true)
 	Time time.Time // for Instant; in UTC, truncated to microseconds
 }

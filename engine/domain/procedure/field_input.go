@@ -61,8 +61,11 @@ func (f *Field) Length() (least, most int) {
 // 2", or the zero Text if value is valid. The message never includes the value. The caller must already have checked
 // that value is of the field's type. The bounds of a [Date] are not checked here, because they can depend on [Today].
 func (f *Field) CheckLimits(value string) i18n.Text {
-	if f.Type == String {
+	switch f.Type {
+	case String:
 		return f.checkText(value)
+	case List:
+		return f.checkItemCount(len(Value{Type: List, Text: value}.Items().Numbers))
 	}
 
 	switch {

@@ -1,6 +1,9 @@
 package procedure
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // personalNames lists the names of the fields that are evidently about a person. LANGUAGE.md repeats the list.
 var personalNames = []string{
@@ -14,10 +17,14 @@ var personalNames = []string{
 }
 
 // SeemsPersonal reports whether the field's type or name shows that it is about a person. It is false for a field that
-// cannot be personal: a computed one, or a [District].
+// cannot be personal: a computed one, a [District], or a [List] as opposed to its columns.
 func (f *Field) SeemsPersonal() bool {
-	canBePersonal := f.Computed == "" && f.Type != District
-	return canBePersonal && (f.Type == PersonalNumber || slices.Contains(personalNames, f.Name))
+	name := f.Name
+	if cell, isCell := ParseCell(name); isCell {
+		name = cmp.Or(cell.Column, cell.List)
+	}
+	canBePersonal := f.Computed == "" && f.Type != District && f.Type != List
+	return canBePersonal && (f.Type == PersonalNumber || slices.Contains(personalNames, name))
 }
 
 // LacksPersonal reports whether the field seems personal, but does not say whether it is. A new version with such a

@@ -15,10 +15,9 @@ import (
 type Formula struct {
 	// Field is the field that the formula computes.
 	Field *Field
-	// PersonalInputs names the personal fields whose values the formula itself reads.
-	PersonalInputs []string
 
-	expression *Guard
+	personalInputs []string // the personal fields and columns whose values the formula itself reads
+	expression     *Guard
 }
 
 // Formula returns the formula of the named field, or nil if the field is not computed.
@@ -31,7 +30,12 @@ func (m *Machine) Formula(field string) *Formula {
 
 // IsPersonal reports whether the formula reads the value of a personal field. The journal then holds only the result,
 // so an audit cannot compute it again.
-func (f *Formula) IsPersonal() bool { return len(f.PersonalInputs) > 0 }
+func (f *Formula) IsPersonal() bool { return len(f.personalInputs) > 0 }
+
+// ReadsPersonal reports whether the formula itself reads the value of the named personal field or cell.
+func (f *Formula) ReadsPersonal(field string) bool {
+	return slices.Contains(f.personalInputs, ColumnOf(field))
+}
 
 // Reads reports whether the formula reads the named field or tests it with has(), directly or through another formula.
 func (f *Formula) Reads(field string) bool { return f.expression.Reads(field) }
@@ -63,7 +67,7 @@ func (f *Formula) Equal(other *Formula) bool {
 //
 // Any error is a [*GuardError]. Its Reason is UnknownFact if the formula needs a field that has no value.
 func (f *Formula) Eval(facts Facts) (Value, error) {
-	result, _, err := celOf(f.expression).program.Eval(&activation{facts})
+	result, _, err := celOf(f.expression).program.Eval(&activation{facts: facts})
 	if err != nil {
 		return Value{}, f.expression.evalError(err)
 	}
@@ -103,8 +107,8 @@ func (m *Machine) withComputed(known nameSet) nameSet {
 	for _, formula := range m.Formulas {
 		hasInputs := true
 		if compiled := celOf(formula.expression); compiled != nil { // an invalid formula has been reported already
-			visitReads(compiled.expr, known, func(name string, there nameSet) {
-				hasInputs = hasInputs && slices.Contains(there, name)
+			compiled.visitReads(compiled.expr, known, func(name string, there nameSet) {
+				hasInputs = hasInputs && m.isKnown(there, name)
 			})
 		}
 		if hasInputs {
@@ -112,4 +116,13 @@ func (m *Machine) withComputed(known nameSet) nameSet {
 		}
 	}
 	return known
+}
+
+// isKnown reports whether the named field or column is certain to have a value, given that those in known are.
+func (m *Machine) isKnown(known nameSet, name string) bool {
+	if slices.Contains(known, name) || name == FieldOf(name) {
+		return slices.Contains(known, name)
+	}
+	column := m.Field(name)
+	return column == nil || !column.Optional // an undeclared column is reported elsewhere
 }

@@ -3,6 +3,7 @@ package procedure
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,12 +34,15 @@ type Guard struct {
 	// formulasButFee is like formulas, without the fee's formula and those that are read only through it.
 	formulasButFee []string
 	text           i18n.Text // the description in words, or empty if none could be generated
+	item           Cell      // the value of the variable "item"; see [Child.ForItem]
 }
 
 // celGuard is the compiled form of a [Guard].
 type celGuard struct {
 	program cel.Program
 	expr    ast.Expr
+	columns map[int64]string // by ID, the subexpressions that read or test a list's column; see [ColumnOf]
+	forEach *Field           // the list whose item the variable "item" holds, or nil
 }
 
 // celOf returns the compiled form of g, or nil if g is nil or did not compile. No field or method of Guard names a type
@@ -127,7 +131,7 @@ func (g *Guard) Eval(f Facts) (bool, error) {
 		return true, nil
 	}
 
-	result, _, err := celOf(g).program.Eval(&activation{f})
+	result, _, err := celOf(g).program.Eval(&activation{f, g})
 	if err != nil {
 		return false, g.evalError(err)
 	}
@@ -156,7 +160,7 @@ func (g *Guard) evalError(err error) *GuardError {
 // Reads reports whether the condition reads the named field or tests it with has(), directly or through the
 // formula of a computed field. It returns false for a nil guard.
 func (g *Guard) Reads(field string) bool {
-	return g != nil && slices.Contains(g.fields, field)
+	return g != nil && slices.Contains(g.fields, ColumnOf(field))
 }
 
 // Equal reports whether g and other have the same source, and read computed fields with the same formulas. Either may
@@ -211,22 +215,25 @@ const maxGuardLength = 400
 //
 // For an invalid condition, buildGuard records the errors and returns a Guard that cannot be evaluated. Later checks
 // can then still tell that there is a condition.
-func (c *compiler) buildGuard(path, source string) *Guard {
+func (c *compiler) buildGuard(path, source string) *Guard { return c.buildItemGuard(path, source, nil) }
+
+// buildItemGuard is buildGuard for a condition in which "item" is an item of the list forEach, unless that is nil.
+func (c *compiler) buildItemGuard(path, source string, forEach *Field) *Guard {
 	source = strings.TrimSpace(norm.NFC.String(source))
 	if source == "" || c.guards == nil {
 		return nil
 	}
-	if cached := c.guards.compiled[source]; cached != nil {
+	if cached := c.guards.compiled[source]; cached != nil && celOf(cached).forEach == forEach {
 		return cached
 	}
 
 	guard := &Guard{Source: source}
 	diagnosticsBefore := len(c.diagnostics)
-	c.compileGuard(&guardCheck{c: c, path: path}, guard)
+	c.compileGuard(&guardCheck{c: c, path: path, forEach: forEach}, guard)
 	c.addInputsOfFormulas(guard)
 
 	// Do not cache an invalid guard, so that its errors are reported at every place where it appears.
-	if len(c.diagnostics) == diagnosticsBefore {
+	if len(c.diagnostics) == diagnosticsBefore && celOf(guard) != nil {
 		c.guards.compiled[source] = guard
 	}
 	return guard
@@ -240,16 +247,18 @@ func (c *compiler) compileGuard(check *guardCheck, guard *Guard) {
 		check.addError("C19")
 		return
 	}
-	if c.guards.env == nil { // built on first use, because many procedures have no guards
-		c.guards.env = newCELEnv(c.guards.def)
-	}
 
-	parsed, issues := c.guards.env.Parse(guard.Source)
+	env := c.guards.envFor(check.forEach)
+
+	parsed, issues := env.Parse(guard.Source)
 	if issues.Err() != nil {
 		// Report only the first syntax error, because the others may follow from it.
 		check.addError("C18", describeCELError(issues.Errors()[0]))
 		return
 	}
+
+	check.columns = map[int64]string{}
+	check.findColumns(parsed.NativeRep().Expr(), itemScope{itemWord: check.forEach})
 
 	// walk must precede the type check, because it also rewrites decimal literals.
 	wanted := cel.BoolType
@@ -263,7 +272,7 @@ func (c *compiler) compileGuard(check *guardCheck, guard *Guard) {
 		return
 	}
 
-	checked, issues := c.guards.env.Check(parsed)
+	checked, issues := env.Check(parsed)
 	if issues.Err() != nil {
 		for _, issue := range issues.Errors() {
 			check.addError("C18", describeCELError(issue))
@@ -275,20 +284,20 @@ func (c *compiler) compileGuard(check *guardCheck, guard *Guard) {
 		return
 	}
 
-	program, err := c.guards.env.Program(checked)
+	program, err := env.Program(checked)
 	if err != nil {
 		check.addError("C18", err.Error())
 		return
 	}
 	expr := checked.NativeRep().Expr()
-	guard.compiled = &celGuard{program, expr}
-	guard.fields = mentionedFields(expr)
+	guard.compiled = &celGuard{program, expr, check.columns, check.forEach}
+	guard.fields = slices.Concat(mentionedFields(expr), slices.Sorted(maps.Values(check.columns)))
 	if check.formula != nil {
 		return
 	}
 
 	// A guard that cannot be described in words is still valid. Guard.Text then shows its source.
-	words := describer{guardEnv: c.guards}
+	words := describer{guardEnv: c.guards, columns: check.columns}
 	text := words.clause(expr)
 	if !words.failed {
 		guard.text = text
@@ -409,12 +418,18 @@ func mentionedFields(e ast.Expr) []string {
 //
 // The has() test may also come second, because CEL ignores an error on one side of && or || if the other side decides
 // the result.
-func visitReads(e ast.Expr, known nameSet, read func(string, nameSet)) {
-	if field, ok := selectedField(e, "data"); ok {
+func (g *celGuard) visitReads(e ast.Expr, known nameSet, read func(string, nameSet)) {
+	if field, ok := g.nameIn(e); ok {
 		if !e.AsSelect().IsTestOnly() { // has() does not read the value
 			read(field, known)
 		}
 		return
+	}
+	if e.Kind() == ast.ComprehensionKind { // a loop over "list.filter(x, has(x.area))" sees only items with an area
+		if test := filterTest(e.AsComprehension().IterRange()); test != nil {
+			isField := func(name string) bool { return name == FieldOf(name) } // an empty list proves nothing about those
+			known = known.with(slices.DeleteFunc(g.knownIf(test, true), isField)...)
+		}
 	}
 
 	args := operands(e)
@@ -423,18 +438,27 @@ func visitReads(e ast.Expr, known nameSet, read func(string, nameSet)) {
 		// In a && b, each side matters only if the other is true, so it may assume that the other is true. In a || b,
 		// it may assume that the other is false.
 		undecided := op == operators.LogicalAnd
-		visitReads(args[0], known.with(knownIf(args[1], undecided)...), read)
-		visitReads(args[1], known.with(knownIf(args[0], undecided)...), read)
+		g.visitReads(args[0], known.with(g.knownIf(args[1], undecided)...), read)
+		g.visitReads(args[1], known.with(g.knownIf(args[0], undecided)...), read)
 	case operators.Conditional:
 		// An arm of "c ? a : b" is evaluated only if c chooses it, so it may rely on the has() tests of c.
-		visitReads(args[0], known, read)
-		visitReads(args[1], known.with(knownIf(args[0], true)...), read)
-		visitReads(args[2], known.with(knownIf(args[0], false)...), read)
+		g.visitReads(args[0], known, read)
+		g.visitReads(args[1], known.with(g.knownIf(args[0], true)...), read)
+		g.visitReads(args[2], known.with(g.knownIf(args[0], false)...), read)
 	default:
 		for _, arg := range args {
-			visitReads(arg, known, read)
+			g.visitReads(arg, known, read)
 		}
 	}
+}
+
+// nameIn returns the name of the field or column that e selects, as in data.area or has(p.area).
+func (g *celGuard) nameIn(e ast.Expr) (string, bool) {
+	if field, ok := selectedField(e, "data"); ok || e.Kind() != ast.SelectKind {
+		return field, ok
+	}
+	column, ok := g.columns[e.ID()]
+	return column, ok
 }
 
 // ensuredBy returns the fields that are certain to have a value whenever g is true, because g tests them with has(). It
@@ -443,13 +467,13 @@ func ensuredBy(g *Guard) nameSet {
 	if celOf(g) == nil {
 		return nil
 	}
-	return knownIf(celOf(g).expr, true)
+	return celOf(g).knownIf(celOf(g).expr, true)
 }
 
 // knownIf returns the fields that are certain to have a value if the CEL expression e evaluates to the given result.
 // For example, "has(data.a) && has(data.b)" guarantees both fields if it is true, and neither field if it is false.
-func knownIf(e ast.Expr, result bool) nameSet {
-	field, isField := selectedField(e, "data")
+func (g *celGuard) knownIf(e ast.Expr, result bool) nameSet {
+	field, isField := g.nameIn(e)
 	if isField && result && e.AsSelect().IsTestOnly() { // has(data.field) is true
 		return nameSet{field}
 	}
@@ -458,11 +482,11 @@ func knownIf(e ast.Expr, result bool) nameSet {
 	args := operands(e)
 	switch {
 	case op == operators.LogicalNot:
-		return knownIf(args[0], !result)
+		return g.knownIf(args[0], !result)
 	case op == operators.LogicalAnd && result, op == operators.LogicalOr && !result:
 		// A true && has two true sides, and a false || has two false sides. Other combinations guarantee nothing about
 		// either side.
-		return knownIf(args[0], result).with(knownIf(args[1], result)...)
+		return g.knownIf(args[0], result).with(g.knownIf(args[1], result)...)
 	}
 	return nil
 }

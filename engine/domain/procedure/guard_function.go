@@ -53,6 +53,9 @@ var functions = map[string]function{
 	"floor":          unary(floor),
 	"ceil":           unary(func(z, x *big.Rat) *big.Rat { return z.Neg(floor(z, z.Neg(x))) }),
 
+	"sum":      sumFunction,
+	appendItem: appendFunction,
+
 	operators.Less:          comparison(-1),
 	operators.LessEquals:    comparison(-1, 0),
 	operators.Greater:       comparison(1),

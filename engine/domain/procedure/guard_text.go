@@ -92,13 +92,17 @@ func guardTitles(def *Definition, children func(string) *Definition) map[string]
 // describer.failed becomes true, and the caller must discard the whole description.
 type describer struct {
 	*guardEnv
-	failed bool
+	columns map[int64]string // see celGuard.columns
+	failed  bool
 }
 
 func (d *describer) fail() i18n.Text {
 	d.failed = true
 	return i18n.Text{}
 }
+
+// column returns the declaration of the column that e reads or tests, or nil.
+func (d *describer) column(e ast.Expr) *Field { return d.def.field(d.columns[e.ID()]) }
 
 // lowerFirst converts the first letter of t to lower case, so that a title can be used in the middle of a sentence.
 func lowerFirst(t i18n.Text) i18n.Text {
@@ -144,6 +148,8 @@ func (d *describer) call(call ast.CallExpr) i18n.Text {
 		return i18n.T("the district is of the class “%s”", d.class(args[0]))
 	case op == operators.In && isIdent(args[1], "outcomes"):
 		return i18n.T("a child case is %s", d.outcome(args[0]))
+	case op == operators.In && d.columns[args[1].ID()] != "":
+		return i18n.T("“%s” includes %s", d.column(args[1]).Title, d.operand(args[0], args[1]))
 	case slices.Contains(comparisons, op):
 		return d.comparison(args[0], op, args[1])
 	}
@@ -242,6 +248,9 @@ func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 	title, hasTitle := d.titles[root+"."+selection.FieldName()]
 
 	kind := root
+	if column := d.column(e); column != nil {
+		title, hasTitle, kind = column.Title, true, "data"
+	}
 	if selection.IsTestOnly() {
 		kind = "has"
 	}
@@ -264,6 +273,13 @@ func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 func (d *describer) quantifier(loop ast.ComprehensionExpr) i18n.Text {
 	// CEL expands all() into a loop whose step is "result && test", and exists() into one with "result || test".
 	op := operator(loop.LoopStep())
+	if list, isList := selectedField(loop.IterRange(), "data"); isList && isAndOr(op) {
+		test := d.clause(operands(loop.LoopStep())[1])
+		if op == operators.LogicalAnd {
+			return i18n.T("in every item of “%s”, %s", d.titles["data."+list], test)
+		}
+		return i18n.T("in some item of “%s”, %s", d.titles["data."+list], test)
+	}
 	if !isIdent(loop.IterRange(), "outcomes") || !isAndOr(op) {
 		return d.fail()
 	}
@@ -378,6 +394,14 @@ func (d *describer) operand(e, other ast.Expr) i18n.Text {
 	if field, ok := selectedField(e, "data"); ok && !e.AsSelect().IsTestOnly() {
 		return lowerFirst(d.titles["data."+field])
 	}
+	if column := d.column(e); column != nil && !e.AsSelect().IsTestOnly() {
+		return lowerFirst(column.Title)
+	}
+	if operator(e) == "size" {
+		if name, ok := selectedField(operands(e)[0], "data"); ok && d.def.field(name).Type == List {
+			return i18n.T("the number of items in “%s”", d.titles["data."+name])
+		}
+	}
 	return d.fail()
 }
 
@@ -389,6 +413,9 @@ func (d *describer) literal(e, other ast.Expr) i18n.Text {
 	written := fmt.Sprint(value)
 	// Only a comparison with a field (data.NAME) needs special formatting.
 	name, isField := selectedField(other, "data")
+	if column, isColumn := d.columns[other.ID()]; isColumn {
+		name, isField = column, true
+	}
 	if !isField {
 		return i18n.Verbatim(written)
 	}

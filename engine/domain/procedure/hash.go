@@ -75,6 +75,8 @@ func (f Field) form() object {
 		"max":      boundForm(f.Max),
 		"pattern":  f.Pattern,
 		"computed": f.Computed,
+		"optional": f.Optional,
+		"of":       objectOf(f.Columns, func(c Field) (string, any) { return c.Name, c.form() }),
 	})
 }
 
@@ -181,6 +183,8 @@ func (c Child) form() object {
 		"when":      c.When.source(),
 		"with":      objectOf(c.With, member),
 		"returns":   objectOf(c.Returns, member),
+		"for_each":  c.ForEach,
+		"at_column": c.AtColumn,
 	})
 
 	// A child case that asks for an opinion has a generated procedure, with no file of its own. So include the
@@ -357,7 +361,7 @@ func (m *Machine) Texts() []byte {
 		// result_of does not affect how a case runs, so it is hashed with the texts and not with the rules.
 		texts.setItems("documents."+doc.Name+".result_of", doc.ResultOf)
 	}
-	for _, field := range m.Fields {
+	for _, field := range WithColumns(m.Fields) {
 		texts.setText("data."+field.Name, field.Title)
 		texts.setText("data."+field.Name+".help", field.Help)
 		for _, value := range field.Values {

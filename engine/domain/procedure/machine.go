@@ -157,6 +157,15 @@ type Child struct {
 	// Answers lists the transitions of the parent case that the other office can trigger. The first is taken when that
 	// office completes its last step; the rest are sorted. Answers is set only for a series of steps.
 	Answers []string
+
+	// ForEach names a list if the child stands for one request for each of its items; see [Child.ForItem].
+	ForEach string
+	// AtColumn names the column of that list which chooses the office, or is "".
+	AtColumn string
+	// Item is the number of the item if c is the request for one item, and otherwise 0.
+	Item int
+
+	followUp *Child // set if ForEach is; see [Child.FollowUp]
 }
 
 // Transition declares an event that a state accepts: who may send the event, which inputs it needs, and where it takes
@@ -248,14 +257,13 @@ func (m *Machine) TotalName() string {
 }
 
 // Field returns the field with this name, or nil. Besides the declared fields, it finds the implicit [ContactFields],
-// such as the applicant's address, if the procedure accepts them.
+// such as the applicant's address, if the procedure accepts them, and the cells of lists.
 func (m *Machine) Field(name string) *Field {
-	hasName := func(f Field) bool { return f.Name == name }
-	if i := slices.IndexFunc(m.Fields, hasName); i >= 0 {
-		return &m.Fields[i]
+	if field := findField(m.Fields, name); field != nil {
+		return field
 	}
 
-	i := slices.IndexFunc(ContactFields, hasName)
+	i := slices.IndexFunc(ContactFields, func(f Field) bool { return f.Name == name })
 	if i < 0 || m.Open == nil {
 		return nil
 	}
@@ -348,9 +356,10 @@ func (m *Machine) HasPlace() bool {
 //
 //   - a condition or a time limit uses it, or uses a field that is computed from it;
 //   - the procedure file explicitly passes it to a child case, and it is not personal data (which no rule may use);
-//   - it selects the district that gets a child case; or
+//   - it selects the office that gets a child case, or is a list with a child case for each item; or
 //   - it is the field [Place], and so decides which district classes (such as "remote") apply to the case.
 func (m *Machine) Reads(field string) bool {
+	field = ColumnOf(field)
 	return m.readsItself(field) || m.feeds(field, m.readsItself)
 }
 
@@ -374,8 +383,8 @@ func (m *Machine) readsItself(field string) bool {
 // whether the child is opened, or which district gets the child. The procedure file may also pass the field explicitly
 // to the child, whose own rules can then read it.
 func (m *Machine) childReads(child *Child, name string) bool {
-	namesOffice := child.IsAtField && child.At == name
-	if namesOffice || child.When.Reads(name) {
+	namesOffice := (child.IsAtField && child.At == name) || child.AtColumn == name
+	if namesOffice || child.ForEach == name || child.When.Reads(name) {
 		return true
 	}
 
@@ -389,7 +398,9 @@ func (m *Machine) childReads(child *Child, name string) bool {
 // A child that carries out steps at another office (see [Child.IsSteps]) automatically gets all of its parent's data,
 // whether it needs the data or not. That does not count as explicit.
 func (c *Child) isGiven(name string) bool {
-	return !c.IsSteps() && slices.ContainsFunc(c.With, func(p Pair) bool { return p.From == name })
+	return !c.IsSteps() && slices.ContainsFunc(c.With, func(p Pair) bool {
+		return p.From == name || p.From == FieldOf(name)
+	})
 }
 
 // reads reports whether the transition depends on the named field. A condition may test the field. The field may also
@@ -461,10 +472,17 @@ func (s *State) Transition(event string) *Transition {
 }
 
 // Child returns the declaration of the named child case that this state opens, or nil if there is none.
+//
+// If the item of a "for_each" chooses the role, a name such as "opinion.2" does not say which role that is. The result
+// then asks the first. Package casefile finds the right one from a case's values.
 func (s *State) Child(name string) *Child {
+	request, isOfItem := ParseCell(name)
 	for i := range s.Opens {
-		if s.Opens[i].Name == name {
-			return &s.Opens[i]
+		switch child := &s.Opens[i]; {
+		case child.Name == name, child.ForEach != "" && child.Key() == name:
+			return child
+		case isOfItem && child.ForEach != "" && child.Key() == request.List:
+			return child.ForItem(request.Item)
 		}
 	}
 	return nil

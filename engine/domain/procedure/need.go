@@ -2,8 +2,9 @@ package procedure
 
 import "slices"
 
-// HasNeed reports whether a list of inputs contains one with the given name.
+// HasNeed reports whether a list of inputs contains one with the given name. A cell counts as its list.
 func HasNeed(needs []Need, name string) bool {
+	name = FieldOf(name)
 	return slices.ContainsFunc(needs, func(n Need) bool { return n.Name == name })
 }
 

@@ -90,7 +90,7 @@ func officeTitle(roles []Named, fields []Field, at string) i18n.Text {
 	if role := findNamed(roles, at); role != nil {
 		return role.Title
 	}
-	if field := find(fields, func(f Field) bool { return f.Name == at }); field != nil {
+	if field := findField(fields, ColumnOf(at)); field != nil {
 		return field.Title
 	}
 	return i18n.Verbatim(at) // an invalid definition; compiling its guards still needs a title
@@ -101,10 +101,8 @@ func officeTitle(roles []Named, fields []Field, at string) i18n.Text {
 // RequestTitle returns the name itself.
 func (m *Machine) RequestTitle(name string) i18n.Text {
 	for _, state := range m.States {
-		for _, declared := range state.Opens {
-			if declared.Name == name && declared.At != "" {
-				return m.OfficeTitle(declared.At)
-			}
+		if declared := state.Child(name); declared != nil && declared.At != "" {
+			return m.OfficeTitle(declared.At)
 		}
 	}
 	return i18n.Verbatim(name)

@@ -27,6 +27,9 @@ const (
 	Adviser = "adviser"
 )
 
+//i18n:keep stored
+var adviser = Named{Name: Adviser, Title: i18n.Text{VI: "Cơ quan được hỏi ý kiến", EN: "Office consulted"}}
+
 // IsOpinion reports whether m is the generated procedure for an opinion: a child case that asks another office to agree
 // or object. This includes advisory opinions; see [Machine.IsAdvisory].
 func (m *Machine) IsOpinion() bool {
@@ -46,6 +49,12 @@ func (c *Child) IsOpinion() bool { return c.IsRequest() && !c.IsSteps() }
 // office that the parent's procedure does not name.
 func (m *Machine) IsAdvisory() bool {
 	return strings.HasSuffix(m.Name, requestSeparator+AdvisoryRequest)
+}
+
+// AsksChosenUnit reports whether m is an opinion that is sent to a unit, and names no role there. That is so for an
+// advisory opinion, and for the follow-up of a request that named no role.
+func (m *Machine) AsksChosenUnit() bool {
+	return m.IsAdvisory() || (IsFollowUp(m.Name) && m.Role(Adviser) != nil)
 }
 
 // Advisory returns the declaration of the child case that asks for an advisory opinion. An officer uses such a child to
@@ -78,8 +87,7 @@ func (d *Definition) allowsAdvisoryOpinion() bool {
 //
 //i18n:keep stored
 func (d *Definition) deriveAdvisory() *Definition {
-	role := Named{Name: Adviser, Title: i18n.Text{VI: "Cơ quan được hỏi ý kiến", EN: "Office consulted"}}
-	parts := opinionParts(&ChildDef{Name: AdvisoryRequest, With: d.everything()}, role)
+	parts := opinionParts(&ChildDef{Name: AdvisoryRequest, With: d.everything()}, adviser)
 	parts.title = i18n.Text{
 		VI: "Ý kiến tham khảo về «" + d.Title.VI + "»",
 		EN: "Advisory opinion on «" + d.Title.EN + "»",
@@ -174,8 +182,9 @@ func opinionParts(child *ChildDef, role Named) requestParts {
 }
 
 // checkOpinion validates the declaration of an opinion, and records any errors under path. An opinion is a child case
-// that asks another office to agree or object. Its procedure is generated from the declaration.
-func (c *compiler) checkOpinion(path string, child *ChildDef) {
+// that asks another office to agree or object. Its procedure is generated from the declaration. child is a result
+// of [Definition.Opens], and written is its source.
+func (c *compiler) checkOpinion(path string, child, written *ChildDef) {
 	switch {
 	case c.isMissing(path+".at", child.At != "") || c.isMissing(path+".within", child.Within.isSet()):
 		c.addError("C34 incomplete", path)
@@ -183,8 +192,8 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 		c.addError("C34 opinion", path+".returns")
 	// Several states may ask for the same opinion. Only the first declaration is used to generate its procedure, so the
 	// others must match.
-	case !child.isSameRequest(c.def.child(child.Name)):
-		c.addError("C34 differs", path, child.Name)
+	case !written.isSameRequest(c.def.child(written.Name)):
+		c.addError("C34 differs", path, written.Name)
 	}
 
 	// If At is empty, the switch above or the parser has already reported that.
@@ -229,6 +238,7 @@ func (o *ChildDef) isSameRequest(other *ChildDef) bool {
 		return a.When == b.When && normaliseLimit(a.Limit) == normaliseLimit(b.Limit)
 	}
 	return o.At == other.At &&
+		o.ForEach == other.ForEach &&
 		o.Silence == other.Silence &&
 		slices.Equal(sortedWarnings(o.WarnAt), sortedWarnings(other.WarnAt)) &&
 		slices.EqualFunc(o.Within.Limits, other.Within.Limits, isSameLimit) &&

@@ -68,7 +68,13 @@ func (d *Definition) Request(child string) *Definition {
 	if state := d.State(child); state != nil && state.At != "" {
 		return d.deriveSteps(state)
 	}
-	if declared := d.child(child); declared != nil && declared.Procedure == "" {
+
+	name, isFollowUp := strings.CutSuffix(child, followUpSuffix)
+	switch declared := d.expandedChild(name); {
+	case declared == nil:
+	case isFollowUp && declared.ForEach != "":
+		return d.deriveFollowUp(declared)
+	case !isFollowUp && declared.Procedure == "":
 		return d.deriveOpinion(declared)
 	}
 	return nil
@@ -163,6 +169,8 @@ func (d *Definition) declarePassed(parent *Definition, pair Pair) {
 		passed.By = "" // let the other office fill in any field that its steps need
 		passed.Search = false
 		passed.Computed = "" // the other office gets the result, and perhaps not the inputs
+		passed.Optional = false
+		passed.Columns = passedColumns(passed.Columns)
 		d.Data = append(d.Data, passed)
 	}
 	if doc := find(parent.Documents, func(doc Document) bool { return doc.Name == pair.From }); doc != nil {
@@ -276,23 +284,15 @@ func freeName(name string, isTaken func(string) bool) string {
 func (c *compiler) buildRequests() {
 	for _, state := range c.m.States {
 		for _, child := range state.Opens {
-			// Skip children that have their own procedure file. Also skip a request that is already compiled, because
-			// several states may ask for the same opinion.
-			if !child.IsRequest() || c.m.Request(child.Name) != nil {
-				continue
+			if child.IsRequest() { // any other child has its own procedure file
+				c.buildRequest(child.path(state), child.Name)
 			}
-
-			request, errors := compileRequest(c.def.Request(child.Name))
-			// A generated procedure has no file, so point the author at the request's declaration.
-			for _, diag := range errors {
-				diag.Path = child.path(state)
-				c.add(diag)
-			}
-			if request != nil { // nil after an error, which also fails the parent's compilation
-				c.m.Requests = append(c.m.Requests, request)
+			if child.ForEach != "" {
+				c.buildRequest(child.path(state), child.Name+followUpSuffix)
 			}
 		}
 	}
+
 	c.m.Requests = sortedByName(c.m.Requests, func(m *Machine) string { return m.Name })
 
 	// An advisory opinion comes from an office that the procedure does not name. A case cannot ask for one if it is
@@ -318,5 +318,22 @@ func (c *Child) path(state *State) string {
 	if c.IsSteps() {
 		return "states." + state.Name + ".steps"
 	}
-	return "states." + state.Name + ".opens." + c.Name
+	return "states." + state.Name + ".opens." + c.Key()
+}
+
+// buildRequest adds the procedure of the named request to c.m.Requests, unless another state has asked for the same
+// opinion. A generated procedure has no file, so its errors are reported at path.
+func (c *compiler) buildRequest(path, name string) {
+	if c.m.Request(name) != nil {
+		return
+	}
+
+	request, errors := compileRequest(c.def.Request(name))
+	for _, diag := range errors {
+		diag.Path = path
+		c.add(diag)
+	}
+	if request != nil { // nil after an error, which also fails the parent's compilation
+		c.m.Requests = append(c.m.Requests, request)
+	}
 }

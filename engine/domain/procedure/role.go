@@ -65,7 +65,7 @@ func (d *Definition) MayBeUnbound(role string) bool {
 	getsWrittenChild := func(child ChildDef) bool { return child.At == role && child.Procedure != "" }
 	needsUnit := func(state StateDef) bool {
 		holds := state.Owner == role || slices.Contains(state.ForwardTo, role)
-		return holds || slices.ContainsFunc(state.Opens, getsWrittenChild)
+		return holds || slices.ContainsFunc(d.Opens(&state), getsWrittenChild)
 	}
 	opensCases := d.Open != nil && slices.Contains(d.Open.By, role)
 	if opensCases || slices.ContainsFunc(d.States, needsUnit) {
@@ -83,7 +83,7 @@ func (d *Definition) MayBeUnbound(role string) bool {
 func (d *Definition) IsOffice(role string) bool {
 	givesOpinion := func(child ChildDef) bool { return child.At == role && child.Procedure == "" }
 	return slices.ContainsFunc(d.States, func(state StateDef) bool {
-		return state.At == role || slices.ContainsFunc(state.Opens, givesOpinion)
+		return state.At == role || slices.ContainsFunc(d.Opens(&state), givesOpinion)
 	})
 }
 

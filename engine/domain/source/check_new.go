@@ -24,9 +24,9 @@ func (p *Parsed) CheckNew(file string) (diags Diagnostics) {
 	if negativeAmount.MatchString(p.Definition.Fee.EN) {
 		report("C78", "fee")
 	}
-	for _, field := range p.Definition.Data {
+	for _, field := range procedure.WithColumns(p.Definition.Data) {
 		if field.LacksPersonal() {
-			report("C98", "data."+field.Name, field.Name)
+			report("C98", procedure.DeclarationPath(field.Name), procedure.ShownName(field.Name))
 		}
 	}
 

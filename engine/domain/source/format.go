@@ -32,7 +32,11 @@ func Format(def *procedure.Definition) []byte {
 
 	var data, timers form
 	for _, field := range def.Data {
-		data.set(field.Name, formatField(field).flow())
+		if field.HasRecords() {
+			data.nest(field.Name, formatField(field))
+		} else {
+			data.set(field.Name, formatField(field).flow())
+		}
 	}
 	for _, timer := range def.Timers {
 		timers.nest(timer.Name, formatTimer(timer))
@@ -257,9 +261,20 @@ func formatField(field procedure.Field) (f form) {
 	f.set("max", formatBound(field.Max))
 	f.set("pattern", scalar(field.Pattern))
 	f.set("computed", scalar(field.Computed))
+	f.set("optional", truth(field.Optional))
 
 	f.set("title", phrase(field.Title))
 	f.set("help", phrase(field.Help))
+
+	var columns form
+	for _, column := range field.Columns {
+		if !field.HasRecords() {
+			f.set("of", formatField(column).flow())
+			return f
+		}
+		columns.set(column.Name, formatField(column).flow())
+	}
+	f.nest("of", columns)
 	return f
 }
 
@@ -337,6 +352,7 @@ func formatOfficeStep(step procedure.OfficeStepDef) (f form) {
 }
 
 func formatChild(child procedure.ChildDef) (f form) {
+	f.set("for_each", scalar(child.ForEach))
 	f.set("procedure", scalar(child.Procedure))
 	f.set("at", scalar(child.At))
 	f.set("within", formatBudget(child.Within))

@@ -3,6 +3,7 @@ package source
 import (
 	"regexp"
 	"strconv"
+	"strings"
 
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
@@ -31,7 +32,7 @@ var (
 // isBound reports whether a YAML path refers to the minimum or maximum of a field, as "data.area.min" does.
 func isBound(path string) bool {
 	key := lastKey(path)
-	return (key == "min" || key == "max") && parentPath(parentPath(path)) == "data"
+	return (key == "min" || key == "max") && strings.HasPrefix(parentPath(path), "data.")
 }
 
 // bound parses the minimum or maximum of a field, and returns it as text. If the value is not a plain decimal number, a

@@ -362,9 +362,23 @@ func fieldKeys(f *procedure.Field, name string) mapping {
 		key("max", with(&f.Max, (*reader).bound)),
 		key("pattern", with(&f.Pattern, (*reader).pattern)),
 		key("computed", guard(&f.Computed)),
+		key("of", with(&f.Columns, (*reader).columns)),
+		key("optional", boolean(&f.Optional)),
 		key("title", text(&f.Title)),
 		key("help", text(&f.Help)),
 	}
+}
+
+// columns reads the key "of" of a list, which declares either one value or a map of columns. The key "type" tells them
+// apart, unless its value is a map and so declares a column of that name.
+func (r *reader) columns(n *node, path string) (columns []procedure.Field) {
+	if slices.ContainsFunc(n.pairs, func(p pair) bool { return p.key.text == "type" && p.value.kind != mapNode }) {
+		var value procedure.Field
+		fieldKeys(&value, "").decode(r, n, path)
+		return []procedure.Field{value}
+	}
+	entries(&columns, fieldKeys).decode(r, n, path)
+	return columns
 }
 
 // enumValues reads the allowed values of an enum field. n is either a list of names or a map from name to title. For a
@@ -449,6 +463,7 @@ func officeStepKeys(s *procedure.OfficeStepDef, name string) mapping {
 func childKeys(c *procedure.ChildDef, name string) mapping {
 	c.Name = name
 	return mapping{
+		key("for_each", word(&c.ForEach)),
 		key("procedure", word(&c.Procedure)),
 		key("at", word(&c.At)),
 		key("within", budget(&c.Within, wantLimit)),

@@ -40,8 +40,11 @@ type Value struct {
 	// Unicode normal form NFC, like the choices that a procedure declares. Texts is nil if the value is unsupported,
 	// such as a JSON object.
 	Texts []string
+	// Records holds the elements of a list of maps, and Texts is then nil. Each cell is a single value.
+	Records []Input
 
-	kind kind // the type before conversion to a string; for a list, that of its last element
+	kind    kind // the type before conversion to a string; for a list, that of its last element
+	isSlice bool
 }
 
 // kind is the type that a value had before it was converted to a string.
@@ -78,7 +81,7 @@ func Read(raw map[string]any) (Input, error) {
 		}
 		// Drop a blank value, such as an empty form field. Keep an unsupported value, with nil Texts, so that
 		// Value.FieldError reports it.
-		if !ok || len(value.Texts) > 0 {
+		if !ok || len(value.Texts)+len(value.Records) > 0 {
 			in[key] = value
 		}
 	}
@@ -107,6 +110,10 @@ func readValue(given any) (value Value, ok bool) {
 	if list.Len() > maxElements || list.Type().Elem().Kind() == reflect.Uint8 {
 		return Value{}, false
 	}
+	if list.Len() > 0 && reflect.ValueOf(list.Index(0).Interface()).Kind() == reflect.Map {
+		return readRecords(list)
+	}
+	value.isSlice = true
 	for i := range list.Len() {
 		if !add(list.Index(i).Interface()) {
 			return Value{}, false

@@ -22,7 +22,7 @@ func (c *Case) withCurrentValues(file *casefile.Case) *casefile.Case {
 		}
 		if answer, ok := c.answer(formula, casefile.Facts{Case: file, Instant: file.At}); ok {
 			file = new(*file)
-			file.Data = append(slices.Clip(file.Data), answer)
+			file.Data = casefile.Upsert(slices.Clone(file.Data), answer.Name, answer, casefile.NameOfFieldValue)
 		}
 	}
 	return file
@@ -61,7 +61,7 @@ func (c *Case) withheldAnswer(before *casefile.Case, e *journal.Entry, value *jo
 func (c *Case) computedValues(values []journal.FieldValue) (list []view.Value) {
 	for _, value := range values {
 		if value.IsComputed() {
-			list = append(list, view.Value{Name: value.Name, Title: c.title(c.Labels.Data, value.Name), Value: c.value(&value)})
+			list = append(list, view.Value{Name: value.Name, Title: c.fieldTitle(value.Name), Value: c.value(&value)})
 		}
 	}
 	return list
@@ -88,7 +88,7 @@ func (c *Case) previewComputed(doc *view.Preview, after *casefile.Case) {
 
 	facts := casefile.Facts{Case: after, Instant: after.At}
 	if difference := c.feeDifference(before, facts, journal.RulesEdition); difference != "" {
-		title := c.title(c.Labels.Data, procedure.FeeDue)
+		title := c.fieldTitle(procedure.FeeDue)
 		addEffect(doc, title, difference, c.tr("to charge that, correct the fee as well"))
 		doc.Warnings = append(doc.Warnings, title+": "+difference+".")
 	}

@@ -57,7 +57,7 @@ func NewLabels(machine *procedure.Machine) *Labels {
 	for _, document := range machine.Documents {
 		labels.Documents[document.Name] = document.Title
 	}
-	for _, field := range slices.Concat(procedure.ContactFields, machine.Fields) {
+	for _, field := range slices.Concat(procedure.ContactFields, procedure.WithColumns(machine.Fields)) {
 		labels.Data[field.Name] = field.Title
 		labels.Choices[field.Name] = field.Titles
 	}
@@ -93,4 +93,12 @@ func titlesByName(list []procedure.Named) map[string]i18n.Text {
 // title returns titles[name] in the reader's language, or name itself if there is no such title.
 func (d *District) title(titles map[string]i18n.Text, name string) string {
 	return cmp.Or(titles[name].In(d.Lang), name)
+}
+
+// fieldTitle returns the title of the named field or cell in the reader's language, or name itself if it has none.
+func (c *Case) fieldTitle(name string) string {
+	if procedure.FieldOf(name) != name {
+		return cmp.Or(Deref(c.Machine.Field(name)).Title.In(c.Lang), name)
+	}
+	return c.title(c.Labels.Data, name)
 }

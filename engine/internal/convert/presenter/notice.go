@@ -61,7 +61,7 @@ func (c *Case) withDateNotice(notice *string, e *journal.Entry) *string {
 			kind = timetext.Deadline
 		}
 		if doubt := kind.Doubt(date, cal.DateOf(e.At), cal.Zone()); !doubt.IsZero() {
-			notice = extendNotice(notice, c.tr("Check “%s”: %s", c.title(c.Labels.Data, value.Name), doubt))
+			notice = extendNotice(notice, c.tr("Check “%s”: %s", c.fieldTitle(value.Name), doubt))
 		}
 	}
 	return notice

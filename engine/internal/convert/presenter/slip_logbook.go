@@ -120,7 +120,7 @@ func (c *Case) numberNotes() (notes []string) {
 		}
 	}
 	if current != "" {
-		notes = append(notes, c.title(c.Labels.Data, procedure.ResultNumber)+": "+current)
+		notes = append(notes, c.fieldTitle(procedure.ResultNumber)+": "+current)
 	}
 	return notes
 }

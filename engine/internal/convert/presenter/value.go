@@ -35,19 +35,28 @@ func (c *Case) TypedValues() view.Values {
 	data := c.current().Data
 	for i := range data {
 		fieldValue := &data[i]
-		text, isKnown := c.textOfFieldValue(fieldValue)
-		if !isKnown {
+		if procedure.FieldOf(fieldValue.Name) != fieldValue.Name { // it is part of its list
 			continue
 		}
-
-		// The journal does not record the type of a personal value.
-		fieldType := fieldValue.Value.Type
-		if field := c.Machine.Field(fieldValue.Name); fieldType == "" && field != nil {
-			fieldType = field.Type
+		if value := c.typed(data, fieldValue); value != nil {
+			values[fieldValue.Name] = value
 		}
-		values[fieldValue.Name] = typedValue(fieldType, text)
 	}
 	return values
+}
+
+// typed returns fieldValue, an element of data, as [view.Values] holds it. It returns nil if the value is not known.
+func (c *Case) typed(data []journal.FieldValue, fieldValue *journal.FieldValue) any {
+	text, isKnown := c.textOfFieldValue(fieldValue)
+	switch {
+	case !isKnown:
+		return nil
+	case fieldValue.Value.Type == procedure.List:
+		return c.typedItems(data, fieldValue)
+	case fieldValue.Value.Type == "": // the journal does not record the type of a personal value
+		return typedValue(c.typeOfValue(fieldValue.Name), text)
+	}
+	return typedValue(fieldValue.Value.Type, text)
 }
 
 func typedValue(fieldType procedure.Type, text string) any {
@@ -103,7 +112,7 @@ func (c *Case) fields(values map[string]string) []view.Value {
 
 		list = append(list, view.Value{
 			Name:       fieldValue.Name,
-			Title:      c.title(c.Labels.Data, fieldValue.Name),
+			Title:      c.fieldTitle(fieldValue.Name),
 			Value:      c.written(fieldValue.Name, value),
 			IsPersonal: !fieldValue.Commitment.IsZero(),
 		})
@@ -129,7 +138,7 @@ func (c *Case) ListedValues() []view.ListedValue {
 		text, isKnown := c.textOfFieldValue(fieldValue)
 		list[i] = view.ListedValue{
 			Name:        fieldValue.Name,
-			Title:       c.title(c.Labels.Data, fieldValue.Name),
+			Title:       c.fieldTitle(fieldValue.Name),
 			IsApplicant: fieldValue.Name == applicantField,
 			IsVoidedFee: c.File.Voided && (fieldValue.Name == procedure.FeePaid || fieldValue.Name == procedure.FeeDue),
 			IsHidden:    !isKnown && !c.IsReadable,

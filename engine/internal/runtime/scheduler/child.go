@@ -426,6 +426,9 @@ func childEndOf(child *casefile.Case, ending *journal.Entry) *decider.ChildEnd {
 	if ending.Kind == journal.Moved && ending.Actor == journal.Parent {
 		end.Event = ending.Event
 	}
+	if before := child.BeforeEnding(); before != nil {
+		end.Unit = before.Assignee.Unit
+	}
 	return end
 }
 

@@ -202,23 +202,24 @@ func namesInChild(parent, child *procedure.Machine, ref *casefile.Child, names [
 	}
 
 	translate := func(inParent, inChild string) {
-		if slices.Contains(names, inParent) {
-			translated = append(translated, inChild)
+		for _, name := range names {
+			if renamed, isCopied := (procedure.Pair{To: inChild, From: inParent}).Rename(name); isCopied {
+				translated = append(translated, renamed)
+			}
 		}
 	}
 
 	translate(procedure.NeedReason, procedure.NeedReason)
 	for _, state := range parent.States {
-		for _, declared := range state.Opens {
-			if declared.Name != ref.Name {
-				continue
-			}
-			for _, pair := range declared.With {
-				translate(pair.From, pair.To)
-			}
-			for _, pair := range declared.Returns {
-				translate(pair.To, pair.From)
-			}
+		declared := ref.DeclaredBy(state)
+		if declared == nil {
+			continue
+		}
+		for _, pair := range declared.With {
+			translate(pair.From, pair.To)
+		}
+		for _, pair := range declared.Returns {
+			translate(pair.To, pair.From)
 		}
 	}
 	return translated

@@ -22,7 +22,7 @@ func (cs *Cases) FormulaInputs(
 	}
 
 	isInput := func(value journal.FieldValue) bool {
-		reads := func(f *procedure.Formula) bool { return slices.Contains(f.PersonalInputs, value.Name) }
+		reads := func(f *procedure.Formula) bool { return f.ReadsPersonal(value.Name) }
 		return slices.ContainsFunc(m.Formulas, reads)
 	}
 	if slices.ContainsFunc(c.Data, isInput) || (c.Pending != nil && slices.ContainsFunc(c.Pending.Data, isInput)) {

@@ -30,28 +30,40 @@ func (svc *Service) DistrictDiagnostics(
 	ctx context.Context, own string, machine *procedure.Machine, values input.Input,
 ) (map[string]i18n.Text, error) {
 	diags := map[string]i18n.Text{}
-	for _, field := range machine.Fields {
-		value := strings.TrimSpace(values.Text(field.Name))
-		// The value is "" if the command does not set the field. "other" stands for an office outside the province's
-		// districts, so there is nothing to look up.
-		if field.Type != procedure.District || value == "" || value == procedure.OtherDistrict {
+	for _, field := range procedure.WithColumns(machine.Fields) {
+		if field.Type != procedure.District {
 			continue
 		}
+		for _, text := range slices.Compact(slices.Sorted(slices.Values(values.TextsOf(machine, field.Name)))) {
+			value := strings.TrimSpace(text)
+			if value == procedure.OtherDistrict { // an office outside the province's districts
+				continue
+			}
 
-		relation, err := svc.relationOf(ctx, own, value)
-		if err != nil {
-			return nil, err
-		}
+			relation, err := svc.relationOf(ctx, own, value)
+			if err != nil {
+				return nil, err
+			}
 
-		switch {
-		// An unknown district gets the same message, so that the message reveals nothing about other provinces.
-		case relation == unrelated:
-			diags[field.Name] = i18n.T("choose a district of this province, or “other”")
-		case relation == sameLineage && choosesWhomToAsk(machine, field.Name):
-			diags[field.Name] = i18n.T("an office cannot ask itself; choose another district of this province, or “other”")
+			switch key := DiagnosticKey(field.Name, text); {
+			// An unknown district gets the same message, so that the message reveals nothing about other provinces.
+			case relation == unrelated:
+				diags[key] = i18n.T("choose a district of this province, or “other”")
+			case relation == sameLineage && choosesWhomToAsk(machine, field.Name):
+				diags[key] = i18n.T("an office cannot ask itself; choose another district of this province, or “other”")
+			}
 		}
 	}
 	return diags, nil
+}
+
+// DiagnosticKey returns the key under which [Service.DistrictDiagnostics] reports text as the value of the named field or
+// cell. A cell is identified by its column and text, because a new item has no number yet.
+func DiagnosticKey(field, text string) string {
+	if procedure.FieldOf(field) == field {
+		return field
+	}
+	return procedure.ColumnOf(field) + "=" + text
 }
 
 // choosesWhomToAsk reports whether an officer uses the named field of a procedure to choose which other district to ask
@@ -60,8 +72,7 @@ func (svc *Service) DistrictDiagnostics(
 // A field that is entered when the case is opened does not count. It states a fact, such as where a plot of land lies,
 // and so may name the case's own district.
 func choosesWhomToAsk(m *procedure.Machine, field string) bool {
-	isField := func(need procedure.Need) bool { return need.Name == field }
-	if slices.ContainsFunc(m.Open.Needs, isField) {
+	if procedure.HasNeed(m.Open.Needs, field) {
 		return false
 	}
 

@@ -66,6 +66,11 @@ func (x executor) findNamedOfficers(
 		if machine.Field(key) != nil && key != procedure.SignedBy {
 			texts = append(texts, value.Texts...)
 		}
+		for _, record := range value.Records {
+			for _, cell := range record {
+				texts = append(texts, cell.Texts...)
+			}
+		}
 	}
 	if sub.opening != nil {
 		texts = append(texts, sub.applicantID(), sub.input.Text(procedure.NeedReason))

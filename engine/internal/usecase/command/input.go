@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/input"
+	"github.com/motcua/motcua/engine/internal/service/districtconfig"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/internal/usecase/upload"
 	"github.com/motcua/motcua/engine/store"
@@ -59,6 +60,7 @@ func (c *inputConverter) add(key string, value input.Value) error {
 		c.addFieldErrorOf(key, cmp.Or(value.FieldError(false), c.districtFieldErrors[key]))
 	case !c.takes(key):
 		c.out.FieldErrors = append(c.out.FieldErrors, casefile.FieldError{Key: key, Problem: casefile.NotAccepted})
+	case c.listOf(key) != nil: // see addLists
 	case key == procedure.NeedLacks:
 		c.addFieldErrorOf(key, value.FieldError(true))
 		c.out.Lacks = append(c.out.Lacks, value.Texts...)
@@ -219,6 +221,7 @@ func (c *inputConverter) addRemovals() {
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(c.cmd.Clear))) {
 		_, isGiven := c.input[name]
 		switch {
+		case c.listOf(name) != nil: // see addLists
 		case isGiven:
 			c.addFieldErrorOf(name, i18n.T("either give a new value or remove the old one, not both"))
 		case name == procedure.NeedReason || c.machine.Document(name) != nil:
@@ -356,7 +359,7 @@ func (c *inputConverter) valueOfField(field *procedure.Field, value input.Value)
 	// this first, because conversion would turn such a time into a valid one.
 	converted.FieldError = fieldErrorOf(field, converted.Text, c.zone)
 	// A field can name a district. readDistricts has already checked such names, so report any error that it found.
-	if fieldErr, isFaulty := c.districtFieldErrors[field.Name]; isFaulty {
+	if fieldErr, isFaulty := c.districtFieldErrors[districtconfig.DiagnosticKey(field.Name, converted.Text)]; isFaulty {
 		converted.FieldError = fieldErr
 	}
 	// If a person typed the input (Localised), an upload id here means that they mistook the field for a document. A

@@ -42,6 +42,7 @@ type service struct {
 type submission struct {
 	cmd      Command     // with Input set to nil
 	input    input.Input // Command.Input, parsed
+	emptied  []string    // the keys of Command.Input that have an empty array
 	channel  journal.Channel
 	service  *service    // the external program that sent the command, or nil
 	disabled []string    // the built-in events that are disabled
@@ -96,6 +97,9 @@ type submission struct {
 	// personal holds the personal values that formulas read, for a form; see [executor.findFormulaInputsForForm].
 	personal map[journal.Commitment]string
 
+	// cells holds the case's personal values, so that a cell which is sent again is recognised; see
+	// [executor.findPersonalCells].
+	cells map[journal.Commitment]store.PrivateValue
 	// similar holds the possible duplicates of a new case, including any that the sender may not read.
 	similar []txn.StoredCase
 	// hasOtherApplicant is true if a case that is to be voided as a duplicate names a different applicant from its
@@ -221,6 +225,7 @@ func (x executor) draftSubmission(cmd Command) (*submission, error) {
 	if err != nil {
 		return nil, err
 	}
+	emptied := input.Emptied(cmd.Input, given)
 	cmd.Input = nil
 
 	cmd.Actor = cmp.Or(cmd.Actor, who.Actor())
@@ -234,6 +239,7 @@ func (x executor) draftSubmission(cmd Command) (*submission, error) {
 	sub := &submission{
 		cmd:      cmd,
 		input:    given,
+		emptied:  emptied,
 		ifMatch:  ifMatch,
 		channel:  who.Channel,
 		disabled: x.Config.DisabledBuiltins,
@@ -391,6 +397,9 @@ func (s *submission) prepare(
 		if err := converter.add(key, s.input[key]); err != nil {
 			return nil, err
 		}
+	}
+	if err := converter.addLists(); err != nil {
+		return nil, err
 	}
 	converter.addRemovals()
 	converter.checkAnswerDate(cal)

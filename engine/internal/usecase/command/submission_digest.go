@@ -93,4 +93,11 @@ func writeInput(out *canonical.Writer, tag uint64, key string, value input.Value
 	for _, text := range value.Texts {
 		out.Item(3, text)
 	}
+	for _, record := range value.Records {
+		recordStart := out.Begin(4)
+		for _, column := range record.Keys() {
+			writeInput(out, 1, column, record[column])
+		}
+		out.End(recordStart)
+	}
 }
