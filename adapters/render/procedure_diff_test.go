@@ -248,6 +248,12 @@ func TestProcedureDiffReportsWhenTaskGivesUp(t *testing.T) {
 	if len(got) != 1 || got[0].Path != "states.search.attempts" || got[0].Was != "3" || got[0].Is != "5" {
 		t.Errorf("differences = %+v, want the attempts from 3 to 5", got)
 	}
+
+	paced, _ := compile("p", []byte(strings.Replace(file, "attempts: 3", "attempts: 3\n    retry_after: 10 phút", 1)))
+	got = render.NewProcedureDiff(before, paced, i18n.EN).Differences
+	if len(got) != 1 || got[0].Path != "states.search.retry_after" || got[0].Is != "10 minutes" {
+		t.Errorf("differences = %+v, want a new delay of 10 minutes", got)
+	}
 }
 
 func TestDiffNamesIssuedDocumentByTitle(t *testing.T) {

@@ -26,6 +26,7 @@ func (c *compiler) checkSilentFaults(g *graph) {
 			}
 		}
 		c.checkRivalTransitions(state)
+		c.checkRetriesFit(state)
 	}
 	c.checkIdleWarnings()
 }

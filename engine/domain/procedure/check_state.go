@@ -46,7 +46,8 @@ func (c *compiler) checkFinalState(path string, state *StateDef) {
 	c.checkOneOf(path+".outcome", state.Outcome, outcomes)
 
 	hasWork := state.Owner != "" || !state.Duty.IsZero() || state.Within.isSet()
-	hasWait := state.waits() || state.Task != "" || state.Attempts != 0 || !state.Agency.IsZero()
+	hasTask := state.Task != "" || state.Attempts != 0 || state.RetryAfter.N != 0
+	hasWait := state.waits() || hasTask || !state.Agency.IsZero()
 	hasLists := len(state.ForwardTo)+len(state.WarnAt)+len(state.Steps)+len(state.Opens)+len(state.Transitions) > 0
 	if hasWork || hasWait || hasLists {
 		c.addError("C06 final", path)

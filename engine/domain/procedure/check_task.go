@@ -3,6 +3,11 @@ package procedure
 import (
 	"slices"
 	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/sla"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // checkTask validates a state's task, which is work that an external program does in place of an officer. The program
@@ -99,6 +104,57 @@ func (c *compiler) checkFailure(state *State) {
 			c.addError("C97 second", transition.path, failure.Event)
 		case transition.When != nil || slices.ContainsFunc(transition.Branches, mayStay):
 			c.addError("C97", transition.path)
+		}
+	}
+}
+
+// WantDelay describes the valid values of "retry_after", in the form that error C04 takes.
+var WantDelay = i18n.T("a delay in minutes or hours, such as “10 minutes”, of at most 24 hours").String()
+
+// checkRetryAfter validates the key "retry_after". A program works outside office hours too, so the delay cannot be in
+// working time. Only a task that a program performs is tried again (error C96).
+func (c *compiler) checkRetryAfter(state *State) {
+	path := "states." + state.Name
+	delay := state.RetryAfter
+	if delay == (calendar.Limit{}) || state.Final() || c.isUnreadable(path+".task") {
+		return
+	}
+
+	const maxMinutes = 24 * 60
+	isValid := delay == calendar.Limit{N: delay.N, Unit: calendar.Minute} && delay.N >= 1 && delay.N <= maxMinutes
+	switch {
+	case !isValid:
+		c.addError("C04", path+".retry_after", delay.Text().EN, WantDelay)
+	case state.WaitsFor != WaitsForProgram:
+		c.addError("C96 retry_after", path+".retry_after", state.Name)
+	}
+}
+
+// checkRetriesFit reports warning C94 if the key "retry_after" of state delays nothing, or delays the task for so long
+// that the case always leaves before the last attempt. Without a limit on attempts, the second attempt must fit.
+func (c *compiler) checkRetriesFit(state *State) {
+	if state.RetryAfter.N == 0 {
+		return
+	}
+	diag := Diagnostic{Code: "C94", Cause: "one attempt", Path: "states." + state.Name + ".retry_after", Warning: true}
+	if state.Attempts == 1 {
+		c.add(diag)
+		return
+	}
+
+	const maxCounted = 10_000  // bounds the loop; a sum that is too small can only hide the warning
+	lastAttempt := time.Minute // the runs take time too, so delays that just equal a limit do not fit
+	for failed := 1; failed < min(max(state.Attempts, 2), maxCounted); failed++ {
+		lastAttempt += state.RetryDelay(failed)
+	}
+	wait := calendar.Limit{N: int64(lastAttempt / time.Minute), Unit: calendar.Minute}
+	retry := &Transition{After: &Trigger{Kind: TriggerLimit, Limit: sla.Limit{Limit: wait}}}
+
+	for _, rival := range state.Transitions {
+		if rival.Automatic() && rival.alwaysLeaves() && comesTooLate(state, retry, rival) {
+			diag.Cause, diag.Args = "retry_after", []string{rival.Event}
+			c.add(diag)
+			return
 		}
 	}
 }

@@ -264,6 +264,7 @@ func (c *compiler) buildState(def *StateDef) *State {
 		Agency:         def.Agency,
 		Task:           def.Task,
 		Attempts:       def.Attempts,
+		RetryAfter:     def.RetryAfter,
 		ForwardTo:      sortedSet(def.ForwardTo),
 		WarnAt:         sortedWarnings(def.WarnAt),
 		Outcome:        def.Outcome,
@@ -293,6 +294,7 @@ func (c *compiler) buildState(def *StateDef) *State {
 	c.checkParentTransitions(state)
 	c.checkTask(def, state)
 	c.checkFailure(state)
+	c.checkRetryAfter(state)
 	return state
 }
 

@@ -127,6 +127,7 @@ type StateDef struct {
 	Agency      i18n.Text
 	Task        string
 	Attempts    int
+	RetryAfter  calendar.Limit
 	ForwardTo   []string
 	WarnAt      []sla.Warning
 	Opens       []ChildDef

@@ -79,6 +79,9 @@ func (t arc) label(m *Machine, lang i18n.Lang) []string {
 	if transition.IsFailure() && m.State(t.from).Attempts > 0 {
 		lines = append(lines, i18n.T("(at most %d {attempt|attempts})", m.State(t.from).Attempts).In(lang))
 	}
+	if transition.IsFailure() && m.State(t.from).RetryAfter.N > 0 {
+		lines = append(lines, i18n.T("(first retry after %s)", m.State(t.from).RetryAfter.Text()).In(lang))
+	}
 	if branch.SendsBack {
 		lines = append(lines, i18n.T("(sends back)").In(lang))
 	}

@@ -50,9 +50,10 @@
 //	files     = {"accept": [WORD], "max_size": BYTES}
 //	timer     = {"deadline": false, "paused_in": [STATE], "restarts": [EVENT], "starts": [STATE or EVENT],
 //	             "stops": [STATE], "warn_at": [warning], "within": [guarded]}
-//	state     = {"agency": {"en": TEXT, "vi": TEXT}, "at": OFFICE, "follows": "steps-1", "forward_to": [ROLE],
-//	             "moves": {EVENT: move}, "onward": EVENT, "opens": {NAME: child}, "owner": ROLE, "steps": [step],
-//	             "task": NAME, "waits_for": WORD, "warn_at": [warning], "within": [guarded]}
+//	state     = {"agency": {"en": TEXT, "vi": TEXT}, "at": OFFICE, "attempts": INT, "follows": "steps-1",
+//	             "forward_to": [ROLE], "moves": {EVENT: move}, "onward": EVENT, "opens": {NAME: child}, "owner": ROLE,
+//	             "retry_after": limit, "steps": [step], "task": NAME, "waits_for": WORD, "warn_at": [warning],
+//	             "within": [guarded]}
 //	          | {"outcome": WORD}
 //	step      = {"decides": true, "name": NAME, "needs": [NAME or NAME"?"], "owner": ROLE, "within": [guarded]}
 //	child     = {"at": ROLE, "procedure": NAME, "returns": {OWN: FIELD}, "when": CEL, "with": {NAME: OWN}}

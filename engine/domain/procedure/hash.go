@@ -153,6 +153,9 @@ func (s *State) form() object {
 		"moves":      objectOf(s.Transitions, func(m *Transition) (string, any) { return m.Event, m.form() }),
 	})
 
+	if s.RetryAfter.N != 0 {
+		form["retry_after"] = lengthForm(sla.Limit{Limit: s.RetryAfter})
+	}
 	if request := s.Request(); request != nil {
 		form["follows"] = stepsTemplate
 		form["onward"] = request.Answers[0]

@@ -3,6 +3,7 @@ package procedure
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/sla"
@@ -132,6 +133,8 @@ type State struct {
 	// NationalStatus is the status that Viet Nam's national portal shows for a case in this state. Either every state
 	// of a procedure has a status, or it is 0 for all.
 	NationalStatus NationalStatus
+	// RetryAfter is the delay after Task's first failed attempt, in minutes; see [State.RetryDelay]. It may be zero.
+	RetryAfter calendar.Limit
 }
 
 // Child declares a child case that is opened when its parent case enters a state. There are three kinds:
@@ -480,6 +483,19 @@ func (s *State) Works() bool { return s.Outcome == "" && s.WaitsFor == "" }
 // IsPayment reports whether the case waits in this state for the applicant to pay. The waiting time counts as the
 // applicant's, but only an officer or the program that does the state's Task can confirm the payment.
 func (s *State) IsPayment() bool { return s.Task != "" && s.WaitsFor == WaitsForApplicant }
+
+// RetryDelay returns how long the state's task must wait after the given number of failed attempts. The delay starts at
+// RetryAfter and doubles up to an hour, so 10 minutes gives 10, 20, 40, 60 and 60 minutes. A RetryAfter of an hour or
+// more stays as it is. The result is 0 if the state has no RetryAfter, or if no attempt has failed.
+func (s *State) RetryDelay(failed int) time.Duration {
+	if failed < 1 {
+		return 0
+	}
+
+	const maxDoublings = 6 // enough to take a minute past an hour
+	first := time.Duration(s.RetryAfter.N) * time.Minute
+	return max(first, min(first<<min(failed-1, maxDoublings), time.Hour))
+}
 
 // FailureTransition returns the transition that is made when the state's task fails for good, or nil if it has none.
 func (s *State) FailureTransition() *Transition {

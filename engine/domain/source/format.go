@@ -306,6 +306,9 @@ func formatState(state procedure.StateDef) (f form) {
 	f.set("agency", phrase(state.Agency))
 	f.set("task", scalar(state.Task))
 	f.set("attempts", number(state.Attempts))
+	if state.RetryAfter.N != 0 {
+		f.set("retry_after", formatLimit(sla.Limit{Limit: state.RetryAfter}))
+	}
 	f.set("within", formatBudget(state.Within))
 	f.set("not_counting", listOf(state.Within.NotCounting.Items(), scalar))
 	f.set("warn_at", listOf(state.WarnAt, formatWarning))

@@ -122,6 +122,15 @@ func (r *reader) limit(n *node, path, want string) (sla.Limit, bool) {
 	return sla.Limit{}, false
 }
 
+// delay parses the value of "retry_after", such as "10 minutes". The compiler checks its unit and length.
+func (r *reader) delay(n *node, path string) calendar.Limit {
+	if delay, ok := parseLimit(n.text); ok && n.kind == textNode {
+		return delay
+	}
+	r.expected(n, path, procedure.WantDelay)
+	return calendar.Limit{}
+}
+
 //i18n:keep vocabulary
 var anchoredLimit = regexp.MustCompile(`^(.+?) (from|kể từ|từ|before|trước) ((?:expiry of )?\S+)$`)
 

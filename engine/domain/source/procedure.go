@@ -423,6 +423,7 @@ func stateKeys(s *procedure.StateDef, name string) mapping {
 		key("agency", text(&s.Agency)),
 		key("task", word(&s.Task)),
 		key("attempts", positiveInt(&s.Attempts)),
+		key("retry_after", with(&s.RetryAfter, (*reader).delay)),
 		key("within", budget(&s.Within, wantReason)),
 		key("not_counting", with(&s.Within.NotCounting, (*reader).leftOut)),
 		key("warn_at", with(&s.WarnAt, (*reader).warnings)),
