@@ -37,12 +37,13 @@ import (
 // A task that fails is retried with exponential backoff from 5 seconds to an hour, for as long as the case stays in the
 // state. This engine's [Engine.Health] lists it under the name "task:<task>". If the state has the key "attempts", the
 // engine makes the state's transition with "after: failure" once they are used up. [Attempt] tells the worker which one
-// it is using.
+// it is using. The state's key "retry_after" sets a longer delay after each failed attempt, which only new values or
+// documents and [Engine.Retry] cut short.
 //
 //   - An ordinary error, a refused command, a panic, exceeding Config.HandlerTimeout, and the death of the process each
 //     use an attempt.
 //   - An [errs.UnreachableError] uses none, and pauses the task for all cases.
-//   - [errs.ErrUnavailable], an outage of the store and the end of [Engine.Run] use none.
+//   - [errs.ErrUnavailable], an outage of the store, a suspension of the case and the end of [Engine.Run] use none.
 //   - An [errs.RejectedError] makes the transition with "after: failure" at once. If the state has none, the task
 //     becomes a dead letter, as described for [Engine.On].
 //
@@ -146,7 +147,8 @@ func (e *Engine) runTask(
 // fewer cases than are waiting. No other worker gets a case until its lease ends.
 //
 // Complete a task with [Client.Do], and the case's ETag as IfMatch. Otherwise call [Client.ExtendLease] or
-// [Client.FailTask]. A lease that runs out uses an attempt, unless the store or the engine was down meanwhile.
+// [Client.FailTask]. A lease that runs out is logged. It uses an attempt, unless the store or the engine was down
+// meanwhile, or the case was suspended or corrected.
 //
 // The caller must be the operator, or a [view.Service] that has the task and acts for no officer. A service gets only
 // the cases that it may see, and so no confidential ones. A payment or a suspended case is never leased. LeaseTasks

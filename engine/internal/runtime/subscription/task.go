@@ -41,6 +41,8 @@ type Task struct {
 	Failures, Attempts int       `json:",omitzero"`
 	Since              time.Time `json:",omitzero"`
 	Reason             Reason    `json:",omitzero"`
+	// AttemptFailed is when the latest attempt failed. The delay that the state sets with "retry_after" counts from it.
+	AttemptFailed time.Time `json:",omitzero"`
 	// HasGivenUp means that the task is not run again, and that only its failure transition remains to be made.
 	HasGivenUp bool `json:",omitempty"`
 }
@@ -48,12 +50,14 @@ type Task struct {
 // Lease is one worker's exclusive right to run a [Task], until Task.Next.
 type Lease struct {
 	ID string
+	// Seq is the case's latest journal entry when the lease was granted.
+	Seq int64 `json:",omitzero"`
 	// Renewed is when the lease was granted or last extended.
 	Renewed time.Time
 	// IsRemote means that the worker is not an engine, and so needs one in order to report its result.
 	IsRemote bool `json:",omitempty"`
-	// IsOutdated means that the case has changed since the lease was granted, perhaps in what the worker objects to.
-	// A failure of that run uses no attempt, and a rejection does not end the task.
+	// IsOutdated means that the case has changed since the lease was granted, perhaps in what the worker objects to, or
+	// that it was suspended meanwhile. A failure of that run uses no attempt, and a rejection does not end the task.
 	IsOutdated bool `json:",omitempty"`
 }
 

@@ -139,7 +139,7 @@ func concernsTask(entry *journal.Entry) bool {
 
 // enqueue brings the named task of a case up to date after the journal entry d. If the case waits for the task, the
 // task becomes due at once, or as soon as its lease ends: a run that has failed may succeed now that the case has
-// changed.
+// changed. [step.grant] still keeps to the state's "retry_after".
 func (q *Queue) enqueue(ctx context.Context, name string, d subscription.Delivery) error {
 	mayBeRejected := false
 	s, err := q.update(ctx, name, store.Key{District: d.District, Case: d.Case}, func(s *step) error {
@@ -188,6 +188,7 @@ func (q *Queue) Retry(ctx context.Context, name string) error {
 		_, retryErr := q.update(ctx, name, t.Key(), func(s *step) error {
 			if s.Lease.ID == "" {
 				s.Next = s.now
+				s.AttemptFailed = time.Time{}
 			}
 			return nil
 		})

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/errs"
@@ -74,6 +75,7 @@ func (q *Queue) begin(ctx context.Context, t subscription.Task) (*step, error) {
 		}
 		s.followInput(file.TaskID(t.Name))
 		s.HasGivenUp = s.HasGivenUp && state.FailureTransition() != nil // a migration may have removed the transition
+		return s, q.followSuspension(ctx, s)
 	case t.Stored == nil || file.Ended() || file.Visits > t.Visit:
 		s.isOver = true
 	case s.IsLeased(now): // the case was suspended or taken back, and may return while its worker is still running
@@ -95,6 +97,17 @@ func (s *step) followInput(input string) {
 		s.Lease.IsOutdated = s.Lease.ID != ""
 	}
 	s.Input = input
+}
+
+// followSuspension marks the lease of s as outdated if the case was suspended and resumed during it, because the
+// worker's result may have been refused meanwhile. The task's feed does that too, but may lag, or run on no engine.
+func (q *Queue) followSuspension(ctx context.Context, s *step) error {
+	if s.Lease.ID == "" || s.Lease.IsOutdated || s.file.Seq <= s.Lease.Seq {
+		return nil
+	}
+	wasSuspended, err := history.HasSuspension(q.eng.Journal(ctx, s.Key(), s.Lease.Seq))
+	s.Lease.IsOutdated = wasSuspended
+	return err
 }
 
 // save stores the task of s, and returns false if somebody else has changed the task since it was read.
@@ -119,8 +132,8 @@ func (q *Queue) save(ctx context.Context, s *step) (bool, error) {
 }
 
 // take leases t, which was due when it was read, for the given time. It returns nil if there is nothing to run, because
-// another worker was faster, the case no longer waits, or the task has given up. With a duration of 0, take only does
-// that bookkeeping.
+// another worker was faster, the case no longer waits, or the task has given up or must wait for its retry. With a
+// duration of 0, take only does that bookkeeping.
 func (q *Queue) take(ctx context.Context, t subscription.Task, duration time.Duration, isRemote bool) (*step, error) {
 	ctx, cancel := detach(ctx)
 	defer cancel()
@@ -135,27 +148,53 @@ func (q *Queue) take(ctx context.Context, t subscription.Task, duration time.Dur
 		return nil, err
 	}
 
-	if s.state != nil && s.Lease.ID != "" {
-		s.fail(errLeaseRanOut, !s.Lease.IsOutdated && !q.hadOutage(s) && !q.hasRestarted(s))
+	hasRunOut := s.state != nil && s.Lease.ID != ""
+	usesAttempt := hasRunOut && !s.Lease.IsOutdated && !q.hadOutage(s) && !q.hasRestarted(s)
+	if hasRunOut {
+		s.fail(errLeaseRanOut, usesAttempt)
 		s.Next = s.now // the lease has delayed the task already
 	}
-	isTaken := s.state != nil && !s.HasGivenUp && duration > 0
-	switch {
-	case isTaken:
-		s.Lease = subscription.Lease{ID: record.RandomID(), IsRemote: isRemote}
-		s.renew(duration)
-	case s.state != nil && s.HasGivenUp: // try the transition again later if it fails now
-		s.Next = s.now.Add(s.Backoff())
-	}
+	isTaken := s.grant(duration, isRemote)
 
 	isSaved, err := q.save(ctx, s)
-	switch {
-	case !isSaved:
+	if !isSaved {
 		return nil, err
-	case !isTaken:
+	}
+	if hasRunOut {
+		q.eng.Config.Log.WarnContext(ctx, "the lease of a task ran out before its worker reported",
+			"task", s.Name, "district", s.District, "case", s.Case.String(),
+			"attempts", s.Attempts, "used_attempt", usesAttempt)
+	}
+	if !isTaken {
 		return nil, q.giveUp(ctx, s)
 	}
 	return s, nil
+}
+
+// grant gives the task a new lease if it can run now and duration is positive, and reports whether it did. A task that
+// has given up, or whose retry is not due, is postponed.
+func (s *step) grant(duration time.Duration, isRemote bool) bool {
+	switch {
+	case s.state == nil:
+	case s.HasGivenUp: // try the transition again later if it fails now
+		s.Next = s.now.Add(s.Backoff())
+	case s.earliestRetry().After(s.now): // as when a resumption or a migration has made the task due
+		s.Next = s.earliestRetry()
+	case duration > 0:
+		s.Lease = subscription.Lease{ID: record.RandomID(), Seq: s.file.Seq, IsRemote: isRemote}
+		s.renew(duration)
+		return true
+	}
+	return false
+}
+
+// earliestRetry returns the time before which the state's "retry_after" keeps the task from running, or zero if there
+// is none. It is derived each time, so that it follows a migration, and ends when a correction resets the attempts.
+func (s *step) earliestRetry() time.Time {
+	if s.state == nil || s.HasGivenUp || s.state.RetryDelay(s.Attempts) == 0 {
+		return time.Time{}
+	}
+	return s.AttemptFailed.Add(s.state.RetryDelay(s.Attempts))
 }
 
 // hadOutage reports whether the store has failed since the lease of s was last renewed. The worker may then have been
@@ -184,11 +223,15 @@ func (s *step) fail(failure error, usesAttempt bool) {
 	s.Lease = subscription.Lease{}
 	s.Reason = subscription.ReasonOf(failure)
 	s.Failures++
-	s.Next = s.now.Add(s.Backoff())
 	if usesAttempt {
 		s.Attempts++
 		s.HasGivenUp = s.state.Attempts > 0 && s.Attempts >= s.state.Attempts
+		s.AttemptFailed = s.now
+		if s.Next.Before(s.now) { // the lease ran out some time ago
+			s.AttemptFailed = s.Next
+		}
 	}
+	s.Next = s.now.Add(s.Backoff())
 }
 
 // errLeaseLost reports that a lease has run out, or has ended because the case has moved on.
@@ -275,6 +318,7 @@ func (s *step) record(outcome error, hadOutage bool) {
 	if isOutdated && !isPostponed && !isUnreachable {
 		s.Next = s.now
 	}
+	s.Next = calendar.Later(s.Next, s.earliestRetry())
 }
 
 // giveUp makes the failure transition if the task of s has given up. Otherwise it does nothing.
