@@ -53,12 +53,32 @@ func (c *Case) Child(i int) view.Child {
 // AddObjection adds to doc, the description of child, who objected and when. It also adds the office's reason, if that
 // was copied to c and is in c.Private. doc.DistrictTitle must be set.
 func (c *Case) AddObjection(doc *view.Child, child *casefile.Child) {
-	doc.Objection = c.tr("%s objected on %s, and the objection stands", c.objector(child, doc.DistrictTitle), c.dayOf(child.EndedAt))
+	office := c.answeringOffice(child, doc.DistrictTitle)
+	doc.Objection = c.tr("%s objected on %s, and the objection stands", office, c.dayOf(child.EndedAt))
 	doc.ObjectionReason = c.reasons()[child.EndedSeq]
 }
 
-// objector returns the title of the office that answered in child. district is the title of child's district.
-func (c *Case) objector(child *casefile.Child, district string) string {
+// askedOfficeClause names the office that had the child case on which entry reports, as in "; asked office: Fire
+// service". It returns "" for a child that was sent to no particular office.
+func (c *Case) askedOfficeClause(entry *journal.Entry) string {
+	child := c.File.Child(entry.Child.ID)
+	if child == nil {
+		return ""
+	}
+	isElsewhere := child.District != c.File.District
+	if child.Unit == "" && child.AtDesk == "" && !isElsewhere {
+		return ""
+	}
+
+	district := ""
+	if isElsewhere && c.TitleOf != nil {
+		district = c.TitleOf(child.District).In(c.Lang)
+	}
+	return "; " + c.tr("asked office: %s", c.answeringOffice(child, district))
+}
+
+// answeringOffice returns the title of the office that answered in child. district is the title of child's district.
+func (c *Case) answeringOffice(child *casefile.Child, district string) string {
 	switch {
 	case child.AtDesk != "": // child.Unit has only recorded the other office's answer
 		return c.Machine.RequestTitle(child.Name).In(c.Lang)

@@ -37,7 +37,7 @@ func (c *Case) classifyForOpinions(doc *view.Option, transition *procedure.Trans
 func (c *Case) AddCondition(doc *view.Child, child *casefile.Child) {
 	doc.ConditionStands = c.File.SetsCondition(child)
 	if child.IsAnswer(procedure.Done) {
-		c.describeAgreement(doc, c.objector(child, doc.DistrictTitle), child.EndedAt, c.reasons()[child.EndedSeq])
+		c.describeAgreement(doc, c.answeringOffice(child, doc.DistrictTitle), child.EndedAt, c.reasons()[child.EndedSeq])
 	}
 }
 
@@ -119,7 +119,7 @@ func (c *Case) inheritedOpinion(opinion journal.Opinion, district string, earlie
 	}
 	if earlier != nil {
 		child := earlier.File.Child(opinion.ID)
-		doc.Title, words = earlier.objector(child, district), earlier.reasons()[child.EndedSeq]
+		doc.Title, words = earlier.answeringOffice(child, district), earlier.reasons()[child.EndedSeq]
 	}
 	if opinion.District != c.File.District && !strings.Contains(doc.Title, district) {
 		doc.Title += " (" + district + ")"
