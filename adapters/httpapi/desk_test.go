@@ -122,6 +122,7 @@ var deskProbes = []struct{ method, path, body string }{
 	{http.MethodGet, "/cases?taken_in_by=third", ""},
 	{http.MethodGet, "/cases?taken_in_by=third&district=third", ""},
 	{http.MethodGet, "/cases?taken_in_by=near&sample=5&seed=a", ""},
+	{http.MethodGet, "/cases?taken_in_by=near&details=true&data=true", ""},
 	{http.MethodGet, "/mine", ""},
 	{http.MethodGet, "/find?text=minh", ""},
 	{http.MethodGet, "/find?text={case}", ""},

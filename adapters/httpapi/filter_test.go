@@ -17,7 +17,8 @@ func TestBooleanFiltersAcceptOnlyTrue(t *testing.T) {
 			continue
 		}
 		for _, p := range methods["get"].Parameters {
-			if p.Schema.Type != "boolean" || p.Name == "applicants" || p.Name == "data" || p.Name == "total" { // not filters
+			notFilters := []string{"applicants", "data", "details", "total"}
+			if p.Schema.Type != "boolean" || slices.Contains(notFilters, p.Name) {
 				continue
 			}
 			if !slices.Equal(p.Schema.Enum, []any{true}) || !strings.Contains(p.Description, "false is refused") {

@@ -4,10 +4,12 @@ import (
 	"encoding/json"
 	"log/slog"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func TestListHasOnlyPersonalValuesThatCallerMayRead(t *testing.T) {
@@ -45,6 +47,25 @@ func TestListHasOnlyPersonalValuesThatCallerMayRead(t *testing.T) {
 		}
 	}
 	w.send(t, "xa-a/chi", http.MethodGet, "/api/v1/mine?as=an&data=true", "").expect(http.StatusForbidden)
+}
+
+func TestListWithDetailsHasNextActionsAndLatestEntry(t *testing.T) {
+	w := newFixture(t)
+	w.open(t)
+
+	var plain, detailed view.Cases
+	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/mine", "").expect(http.StatusOK, &plain)
+	a := w.send(t, "xa-a/an", http.MethodGet, "/api/v1/mine?details=true", "").expect(http.StatusOK, &detailed)
+	if row := plain.Cases[0]; row.Next != nil || row.Latest.Seq != 0 {
+		t.Errorf("without details, the row is %+v", row)
+	}
+	isUsual := func(o view.Option) bool { return o.Onward && o.Possible }
+	if row := detailed.Cases[0]; !slices.ContainsFunc(row.Next, isUsual) || row.Latest.Kind != view.EntryOpened {
+		t.Errorf("with details, the list is %s", a.Body)
+	}
+	if strings.Contains(a.Body.String(), "Đỗ Minh") {
+		t.Error("details alone reveal a personal value")
+	}
 }
 
 func TestValuesComeBackWithTheirTypes(t *testing.T) {

@@ -34,6 +34,9 @@ type EntryRef struct {
 	Case     string    // the id of the case
 	Seq      int64     // the entry's sequence number in the case's journal, from 1
 	At       time.Time // the time of the entry
+	// Values holds the case's values as the command leaves them, including computed ones such as the fee. Personal
+	// values are left out, because an erasure could not reach a copy in the program's own tables.
+	Values Values
 }
 
 // RefusalDetail explains why a command was refused, and lists the events that the caller can send instead.

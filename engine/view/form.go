@@ -58,6 +58,10 @@ type FormField struct {
 	// IsRequiredForPost marks the address field, which becomes required if the applicant chooses to get the result by
 	// post.
 	IsRequiredForPost bool
+	// Current is the value that the case already has, in the format that commands accept, so that a form can show it
+	// instead of asking again. It is "" if the caller may not read the value, or if the command needs a new one, such as
+	// a later due date. In the form of a correction, it is set only if the value can be removed.
+	Current string
 
 	// JSON Schema has no keywords for the remaining fields, so they are zero in a form that was decoded from JSON.
 
@@ -89,10 +93,6 @@ type FormField struct {
 
 	// # For motcua's own pages; these fields may change in any release
 	//
-	// Current is the value that the case already has, in the format that commands accept, so that a form can show it
-	// instead of asking again. It is set only if the caller may read the value. In the form of a correction, it is set
-	// only if the value can be removed.
-	Current string
 	// Extensions lists, shortest first, the amounts to offer in a transition's field for extending a time limit.
 	Extensions []ExtensionChoice
 	// IsReturned reports whether the field is a document that the officer may have corrected since the case was sent
@@ -162,6 +162,7 @@ func (f *FormField) notEmpty() FormProperty {
 // property converts f to the JSON Schema that describes the field when its form is encoded as JSON.
 func (f *FormField) property() FormProperty {
 	property := FormProperty{Key: f.Name, Title: f.Title, Description: f.Help, Type: f.Type, Format: f.Format}
+	property.Current = f.currentJSON()
 
 	isNumber := f.Type == TypeInteger || f.Type == TypeNumber
 	switch {
@@ -193,6 +194,15 @@ func (f *FormField) property() FormProperty {
 		value.OneOf = append(value.OneOf, FormChoice{Const: typedValue(value.Type, choice.Value), Title: choice.Title})
 	}
 	return property
+}
+
+// currentJSON returns f.Current as a JSON value of the field's type, or nil if there is no such value.
+func (f *FormField) currentJSON() json.RawMessage {
+	if f.Current == "" {
+		return nil
+	}
+	encoded, _ := json.Marshal(typedValue(f.Type, f.Current)) // nil for a value that was recorded under another type
+	return encoded
 }
 
 // typedValue converts text, the value of a [Choice], to the Go value that encodes as fieldType in JSON. For example,
@@ -244,6 +254,9 @@ func fieldOf(property *FormProperty, isRequired bool) FormField {
 		MaxLength: value.MaxLength,
 		Pattern:   value.Pattern,
 		MaxItems:  property.MaxItems,
+	}
+	if json.Unmarshal(property.Current, &field.Current) != nil { // a number or a boolean
+		field.Current = string(property.Current)
 	}
 	for _, choice := range value.OneOf {
 		field.Choices = append(field.Choices, Choice{Value: fmt.Sprint(choice.Const), Title: choice.Title})

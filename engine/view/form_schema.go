@@ -63,6 +63,9 @@ type FormProperty struct {
 	UniqueItems bool `json:"uniqueItems,omitempty"`
 	// Upload is present if the field is a document. The field's value is then an array of the ids of uploaded files.
 	Upload *FormUpload `json:"x-upload,omitempty"`
+	// Current is the value that the case already has, in the field's type. It is omitted if the caller may not read the
+	// value, or if the command needs a new one. It is not a default, because a correction refuses an unchanged value.
+	Current json.RawMessage `json:"x-current,omitempty"`
 }
 
 // FormChoice is one of the values that a form field accepts, as an element of the JSON Schema keyword "oneOf".

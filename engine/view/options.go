@@ -89,6 +89,9 @@ type Option struct {
 	// Findings is set for the command that gives an explanation, and lists the findings that the explanation would
 	// answer. Show them beside the form, and send their ids with the command.
 	Findings []Finding `json:"findings,omitempty"`
+	// PendingWarning is set if the transition would sign, stamp or hand over the decision while the correction of a
+	// value or a document awaits confirmation. It describes that correction. Use it to warn the user first.
+	PendingWarning string `json:"-"`
 
 	// # For motcua's own pages; these fields may change in any release
 	//
@@ -98,9 +101,6 @@ type Option struct {
 	Stays bool `json:"-"`
 	// IsUnanswered reports that none of the requested documents has come yet, and the request can still be taken back.
 	IsUnanswered bool `json:"-"`
-	// PendingWarning is set if the transition would sign, stamp or hand over the decision while the correction of a
-	// value or a document awaits confirmation. It describes that correction.
-	PendingWarning string `json:"-"`
 }
 
 // Options lists the commands that can be offered for an existing case, or for opening a new case.

@@ -206,7 +206,6 @@ var notInJSON = map[string]string{
 	"Option.Stays":                "the transitions of the procedure",
 	"Option.Named":                "concerned, in the same response",
 	"Option.IsUnanswered":         "the entries of history since the request",
-	"CaseDetail.Lacks":            "lacks and the documents, in the entries of history",
 
 	"ApplicantNotification.NewsToRing": "topic, sent and rejected",
 	"MissingPart.Cause":                "no page shows it either; it is in the server's log",

@@ -32,6 +32,7 @@ type RowParams struct {
 	Total      bool `query:"total" doc:"Add total, the number of matching cases on all pages. For a count alone, also send limit=1"`
 	Applicants bool `query:"applicants" doc:"Add the applicant's name to each case whose personal values the caller may read. Each such read is recorded in the access log"`
 	Data       bool `query:"data" doc:"Add the values of each case's fields. Personal values are included only if the caller may read them, and each such read is recorded in the access log"`
+	Details    bool `query:"details" doc:"Add what an inbox shows of each case: the caller's next actions with their forms, the latest entry, and the documents that are missing"`
 }
 
 // ListParams holds the query parameters that filter, sort and paginate a list of cases. Each bool field that it

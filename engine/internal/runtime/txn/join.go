@@ -6,8 +6,20 @@ import (
 	"errors"
 	"sync"
 
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
+
+// Accepted describes a command that is about to be committed, for Target.InTx. Its values must not be modified or kept.
+type Accepted struct {
+	Entry     *journal.Entry     // the command's own entry
+	After     *casefile.Case     // the case after Entry, and after the automatic entries that Entry triggers
+	Machine   *procedure.Machine // the procedure of After
+	ConfigLog *configlog.State
+}
 
 // CheckJoin returns nil if the store can run a caller's own SQL in the same database transaction as a command; see
 // Target.InTx. Otherwise the error says why the store cannot.
@@ -43,7 +55,10 @@ func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outco
 	outcome, err := cases.Store.(store.Joiner).CommitWith(ctx, change, func(ctx context.Context, sqlTx *sql.Tx) error {
 		cancelUnlock := context.AfterFunc(ctx, unlock)
 		defer cancelUnlock()
-		return inTx(ctx, sqlTx, tx.Result.Entry)
+		return inTx(ctx, sqlTx, Accepted{
+			Entry: tx.Result.Entry, After: tx.decision.After(),
+			Machine: tx.MachineAfter(), ConfigLog: tx.Loaded.configLog,
+		})
 	})
 	// Do not report a failure of inTx to the health monitor, because it says nothing about the store.
 	if _, programFailed := errors.AsType[*store.ProgramError](outcome.Err); programFailed {

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/domain/decider"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/internal/lib/concurrent"
 	"github.com/motcua/motcua/engine/internal/runtime/directory"
 	"github.com/motcua/motcua/engine/internal/storage/record"
@@ -40,8 +41,8 @@ type Target struct {
 	// Fence is the fencing token of the lease under which background work runs. It is 0 for a caller's command.
 	Fence int64
 	// InTx, if not nil, runs the caller's own SQL in the database transaction that commits an accepted command. It
-	// receives the command's entry. Set it only if [Cases.CheckJoin] returns nil.
-	InTx func(context.Context, *sql.Tx, *journal.Entry) error
+	// receives what is about to be committed. Set it only if [Cases.CheckJoin] returns nil.
+	InTx func(context.Context, *sql.Tx, Accepted) error
 }
 
 // Result is the outcome of a transaction on a case. A refused command is reported in Refusal, not as an error.
@@ -137,6 +138,16 @@ func (tx *Txn) Decide(cmd *decider.Command) {
 
 // IsAccepted reports whether the last call to [Txn.Decide] accepted its command.
 func (tx *Txn) IsAccepted() bool { return tx.rejected == nil }
+
+// MachineAfter returns the procedure that the case follows after the command that [Txn.Decide] has accepted. Correcting
+// the time of receipt can migrate the case to another version.
+func (tx *Txn) MachineAfter() *procedure.Machine {
+	entry := tx.Result.Entry
+	if entry.Correction != nil && tx.decision.After().RulesHash != tx.Loaded.Machine.RulesHash {
+		return tx.command.Versions.For(entry.Kind)
+	}
+	return tx.Loaded.Machine
+}
 
 // Candidates returns the officers to whom the case could be assigned automatically after the last call to [Txn.Decide].
 // The caller picks one and calls Decide again; see [decider.Decision.Candidates]. The result is empty if the command

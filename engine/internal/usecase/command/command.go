@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/internal/runtime/txn"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -31,14 +32,20 @@ type Command struct {
 }
 
 // inTxFor adapts c.InTx to a transaction on the case key. It returns nil if c.InTx is nil.
-func (c *Command) inTxFor(key store.Key) func(context.Context, *sql.Tx, *journal.Entry) error {
+func (c *Command) inTxFor(key store.Key) func(context.Context, *sql.Tx, txn.Accepted) error {
 	inTx := c.InTx
 	if inTx == nil {
 		return nil
 	}
-	return func(ctx context.Context, tx *sql.Tx, entry *journal.Entry) error {
-		ref := view.EntryRef{District: key.District, Case: key.Case.String(), Seq: entry.Seq, At: entry.At}
-		return inTx(ctx, tx, ref)
+	return func(ctx context.Context, tx *sql.Tx, accepted txn.Accepted) error {
+		after := presenter.Case{
+			District: &presenter.District{ConfigLog: accepted.ConfigLog},
+			File:     accepted.After, Machine: accepted.Machine, Now: accepted.After.At,
+		}
+		return inTx(ctx, tx, view.EntryRef{
+			District: key.District, Case: key.Case.String(), Seq: accepted.Entry.Seq, At: accepted.Entry.At,
+			Values: after.TypedValues(),
+		})
 	}
 }
 

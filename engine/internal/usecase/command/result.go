@@ -40,13 +40,6 @@ func (x executor) acceptedResult(ctx context.Context, sub *submission, cmd *deci
 			"district", sub.key.District, "case", sub.key.Case.String(), "limits", beyondCalendar)
 	}
 
-	// Correcting the time of receipt can migrate the case to another version of the procedure, which changes its
-	// RulesHash. If so, return the new version.
-	machine := tx.Loaded.Machine
-	if committed.Entry.Correction != nil && committed.After.RulesHash != machine.RulesHash {
-		machine = cmd.Versions.For(committed.Entry.Kind)
-	}
-
 	return Result{
 		Command:        cmd.ID,
 		District:       sub.key.District,
@@ -54,7 +47,7 @@ func (x executor) acceptedResult(ctx context.Context, sub *submission, cmd *deci
 		Number:         committed.Number.String(),
 		RawEntry:       *committed.Entry,
 		BeyondCalendar: beyondCalendar,
-		Committed:      Committed{After: committed.After, Head: committed.Head, Machine: machine},
+		Committed:      Committed{After: committed.After, Head: committed.Head, Machine: tx.MachineAfter()},
 	}
 }
 
