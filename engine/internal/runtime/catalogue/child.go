@@ -13,11 +13,10 @@ import (
 //
 // They are compatible if they agree on the values passed between them, and the child has every outcome that the
 // parent's conditions mention. A confidential parent also needs a confidential child.
-func (m *Machines) CanOpen(parent, child Published) bool {
-	cache := m.cache.Load()
+func CanOpen(parent, child Published) bool {
 	key := [2]string{parent.RulesHash, child.RulesHash}
-	if fits, isKnown := cache.fits.Load(key); isKnown {
-		return fits.(bool)
+	if fits, isKnown := fittingPairs.Get(key); isKnown {
+		return fits
 	}
 
 	_, diags := procedure.Compile(parent.Definition, func(name string) *procedure.Definition {
@@ -39,7 +38,7 @@ func (m *Machines) CanOpen(parent, child Published) bool {
 		namesUnknownEnding := f.Code == "C22"
 		return passesOtherValues || namesUnknownEnding
 	})
-	cache.fits.Store(key, fits)
+	fittingPairs.Put(key, fits, len(key[0])+len(key[1]))
 	return fits
 }
 

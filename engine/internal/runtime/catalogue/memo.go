@@ -15,6 +15,7 @@ var (
 	headings     = libcache.NewRecent[[sha256.Size]byte, source.Heading](memoBytes)
 	parsedFiles  = libcache.NewRecent[[sha256.Size]byte, *source.Parsed](memoBytes)
 	compilations = libcache.NewRecent[compilationKey, compilation](memoBytes)
+	fittingPairs = libcache.NewRecent[[2]string, bool](memoBytes) // the results of CanOpen, by the two rules hashes
 )
 
 // memoBytes is the total size of the files whose results are kept. The shipped procedures need half of it.

@@ -340,7 +340,7 @@ func (c *DraftCheck) checkChildren(ctx context.Context, parent catalogue.Publish
 		if err != nil {
 			return err
 		}
-		if !c.service.Node.Machines.CanOpen(parent, child) || parent.Confidential != child.Confidential {
+		if !catalogue.CanOpen(parent, child) || parent.Confidential != child.Confidential {
 			c.refuse(parent.Name, ref.Name,
 				"version %d of “%s” cannot open a child case under version %d of “%s”; adopt a compatible version of the child procedure first, or adopt both together",
 				parent.Version, parent.Name, child.Version, child.Name)
