@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -68,6 +69,10 @@ leave: [{officer: @4, from: "2026-03-07", to: "2026-03-12", substitute: @1}]
 	staffOfMember      = "province: province\n"
 	staffOfIndependent = "calendar: plain\nroles: {desk: desk, boss: office}\nprocedures: [letter]\n"
 )
+
+var plainCalendar = sync.OnceValues(func() (*calendar.Calendar, error) {
+	return source.Calendar("plain", []byte(staffCalendar))
+})
 
 // The kinds of change.
 const (
@@ -293,7 +298,7 @@ type staffProvince struct {
 func staffOpen(t *testing.T, story staffStory) *staffProvince {
 	p := &staffProvince{wards: story.wards(), City: testcity.OpenCity(t, engine.Config{
 		Store:      memory.New(memory.Config{Virtual: true}),
-		Calendars:  func(name string) (*calendar.Calendar, error) { return source.Calendar(name, []byte(staffCalendar)) },
+		Calendars:  func(string) (*calendar.Calendar, error) { return plainCalendar() },
 		Procedures: func(string) ([]byte, error) { return []byte(staffProcedure), nil },
 	})}
 	testcity.Must(t, p.reach(0))
