@@ -19,6 +19,7 @@ type GrantedTime struct {
 	state string // the state in which that transition was made; "" if the extension was inherited
 	Timer string
 	run   int
+	turn  int // the run of the step timer in which a transition that stayed in its step granted the extension, or 0
 	// IsFollow reports that Timer is the step timer, and that it gained this time as a side effect when another timer
 	// was extended.
 	IsFollow bool
@@ -104,6 +105,14 @@ func (c *Case) FollowOf(seq int64) *GrantedTime {
 	return nil
 }
 
+// ExtensionsOfTurn returns the extensions, of any timer, that were granted since the step timer last started. It omits
+// what the step gained as their side effect.
+func (c *Case) ExtensionsOfTurn() []GrantedTime {
+	return slices.DeleteFunc(slices.Clone(c.Fold.Granted), func(granted GrantedTime) bool {
+		return granted.IsFollow || granted.turn != c.StepTimer.Run
+	})
+}
+
 // recordGranted updates c.Fold.Granted, the list of extensions, for one change to timer t. The change belongs to entry
 // e, and must not have been applied to t yet. Only these kinds of change matter:
 //
@@ -111,6 +120,7 @@ func (c *Case) FollowOf(seq int64) *GrantedTime {
 //   - [sla.Follow]: another timer was extended, and the current step's timer gets the extra time too.
 //   - [sla.Inherit]: t and its extensions are taken over from a voided case.
 //   - [sla.CorrectExtension]: an extension is changed or removed.
+//   - [sla.Correct]: the step gets another limit, and its gains from extensions are measured again.
 func (c *Case) recordGranted(t *sla.Timer, change *sla.Change, e *journal.Entry) {
 	// Copies of the case share the list, so clip it before appending.
 	//
@@ -125,6 +135,9 @@ func (c *Case) recordGranted(t *sla.Timer, change *sla.Change, e *journal.Entry)
 			granted.IsFollow = true
 			granted.Gained = change.Added
 		}
+		if e.To == "" {
+			granted.turn = c.StepTimer.Run
+		}
 		c.Fold.Granted = append(slices.Clip(c.Fold.Granted), granted)
 
 	case sla.Inherit:
@@ -138,6 +151,24 @@ func (c *Case) recordGranted(t *sla.Timer, change *sla.Change, e *journal.Entry)
 
 	case sla.CorrectExtension:
 		c.correctGranted(t, change)
+
+	case sla.Correct:
+		if change.Extension != 0 {
+			c.replaceGains(change)
+		}
+	}
+}
+
+// replaceGains forgets what the step had gained under its old limit, and records the gain that change gives it.
+func (c *Case) replaceGains(change *sla.Change) {
+	c.Fold.Granted = slices.DeleteFunc(slices.Clone(c.Fold.Granted), func(granted GrantedTime) bool {
+		return granted.IsFollow && granted.Timer == sla.StepTimer && granted.run == c.StepTimer.Run
+	})
+	if change.Added.N != 0 {
+		c.Fold.Granted = append(c.Fold.Granted, GrantedTime{
+			Seq: change.Extension, Timer: sla.StepTimer, run: c.StepTimer.Run, IsFollow: true,
+			Added: change.Added, Gained: change.Added,
+		})
 	}
 }
 

@@ -205,7 +205,17 @@ func (d *decider) followAgain(draft *journal.Entry, seq int64) error {
 		return err
 	}
 
-	var most calendar.Limit
+	gain, err := d.gainFrom(draft, &step, seq)
+	if err != nil {
+		return err
+	}
+	step.Limit.N += gain.N
+	return d.changeStep(draft, &step, seq, gain)
+}
+
+// gainFrom returns the most that step gains from an extension that entry seq granted, once the correction in draft is
+// applied.
+func (d *decider) gainFrom(draft *journal.Entry, step *sla.Timer, seq int64) (most calendar.Limit, err error) {
 	for i := range d.c.Fold.Granted {
 		granted := &d.c.Fold.Granted[i]
 		// Consider only the extensions that entry seq gave to the case's overall timers. Skip the step's own gain
@@ -213,17 +223,52 @@ func (d *decider) followAgain(draft *journal.Entry, seq int64) error {
 		if granted.Seq != seq || granted.IsFollow || d.m.IsPeriod(granted.Timer) {
 			continue
 		}
-		gain, err := d.gainOfStep(&step, granted, correctedAmount(draft.Correction, granted))
+		gain, err := d.gainOfStep(step, granted, correctedAmount(draft.Correction, granted))
 		if err != nil {
-			return err
+			return calendar.Limit{}, err
 		}
 		if gain.N > most.N {
 			most = gain
 		}
 	}
+	return most, nil
+}
 
-	step.Limit.N += most.N
-	return d.changeStep(draft, &step, seq, most)
+// followedExtensions returns the extensions of the case's deadlines that were granted in the current turn. It returns nil
+// if the step does not follow them, because it is a wait or was itself extended.
+func (d *env) followedExtensions() []casefile.GrantedTime {
+	granted := d.c.ExtensionsOfTurn()
+	isOwn := func(g casefile.GrantedTime) bool { return g.Timer == sla.StepTimer }
+	if !d.rules().CountsLimitsAlike() || !d.m.State(d.c.State).Works() || slices.ContainsFunc(granted, isOwn) {
+		return nil
+	}
+	return slices.DeleteFunc(granted, func(g casefile.GrantedTime) bool { return d.m.IsPeriod(g.Timer) })
+}
+
+// extendStepAgain adds to the limit that the correction in draft has chosen for step what extendStep would have added
+// for each of the followed extensions. It notes the latest of them in change, so that it can still be corrected.
+func (d *decider) extendStepAgain(
+	draft *journal.Entry, step *sla.Timer, followed []casefile.GrantedTime, change *sla.Change,
+) (err error) {
+	change.Extension = followed[len(followed)-1].Seq
+	if !step.Limit.IsLength() {
+		return nil
+	}
+
+	isOtherKind := func(g casefile.GrantedTime) bool { return g.Added.Unit.Kind() != step.Limit.Unit.Kind() }
+	if slices.ContainsFunc(followed, isOtherKind) {
+		if err := d.counter().ConvertToMinutes(step); err != nil {
+			return err
+		}
+	}
+	for _, granted := range slices.CompactFunc(followed, func(a, b casefile.GrantedTime) bool { return a.Seq == b.Seq }) {
+		change.Added, err = d.gainFrom(draft, step, granted.Seq)
+		if err != nil {
+			return err
+		}
+		step.Limit.N += change.Added.N
+	}
+	return nil
 }
 
 // correctedAmount returns the amount that an extension has after correction c. That is the new amount if c changes the

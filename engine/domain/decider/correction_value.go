@@ -309,14 +309,10 @@ func (d *decider) chooseLimitAgain(entry *journal.Entry, name string) error {
 		return nil
 	}
 
-	var base sla.Limit
+	var change sla.Change
 	timer.Limit = d.withStartDate(timer.Limit)
 	if choosesOtherLimit {
-		if !timer.Balance.IsZero() {
-			limit = d.leftOf(limit, timer.Balance)
-			base = limit
-		}
-		timer.Limit, err = d.withExtensions(limit, timer)
+		change, err = d.replaceLimit(entry, timer, limit)
 		if err != nil {
 			return err
 		}
@@ -325,7 +321,35 @@ func (d *decider) chooseLimitAgain(entry *journal.Entry, name string) error {
 	if err := d.checkStartDate(timer.Limit); err != nil {
 		return err
 	}
-	return d.addCorrectedLimit(entry, timer, base, oldDue)
+	return d.addCorrectedLimit(entry, timer, change, oldDue)
+}
+
+// replaceLimit gives timer the limit that the correction in entry has chosen, with its extensions and without the time
+// used in earlier visits. It returns the start of the change that addCorrectedLimit completes.
+func (d *decider) replaceLimit(entry *journal.Entry, timer *sla.Timer, limit sla.Limit) (change sla.Change, err error) {
+	if !timer.Balance.IsZero() {
+		limit = d.leftOf(limit, timer.Balance)
+		change.BaseLimit = limit
+	}
+
+	unextended := *timer
+	unextended.Limit = limit
+	if followed := d.followedExtensions(); timer.Name == sla.StepTimer && len(followed) > 0 {
+		timer.Limit = limit
+		err = d.extendStepAgain(entry, timer, followed, &change)
+	} else {
+		timer.Limit, err = d.withExtensions(limit, timer)
+	}
+	if err != nil {
+		return sla.Change{}, err
+	}
+
+	// If the limit was converted to minutes, convert its base too. Their difference is the time that was granted.
+	if timer.Limit.Unit != limit.Unit && d.rules().CountsLimitsAlike() {
+		err = d.counter().ConvertToMinutes(&unextended)
+		change.BaseLimit = unextended.Limit
+	}
+	return change, err
 }
 
 func isShare(l procedure.GuardedLimit) bool { return l.Limit.IsShare() }
@@ -383,7 +407,7 @@ func (d *decider) chooseShareAgain(entry *journal.Entry) error {
 		return err
 	}
 	step.LimitIndex = index
-	return d.addCorrectedLimit(entry, step, base, oldDue)
+	return d.addCorrectedLimit(entry, step, sla.Change{BaseLimit: base}, oldDue)
 }
 
 // addCorrectedLimit records in the given journal entry that a correction has changed a timer's limit. It records
@@ -393,9 +417,9 @@ func (d *decider) chooseShareAgain(entry *journal.Entry) error {
 // The given timer is a copy that already has the new limit. oldDue is the due date before the correction, ignoring
 // pauses.
 //
-// Some limits are computed, for example as a share of the case's total time. base is that computed limit without
-// extensions, or zero if the limit comes straight from the procedure.
-func (d *decider) addCorrectedLimit(entry *journal.Entry, timer *sla.Timer, base sla.Limit, oldDue time.Time) error {
+// Some limits are computed, for example as a share of the case's total time. change.BaseLimit is that computed limit
+// without extensions, or zero if the limit comes straight from the procedure.
+func (d *decider) addCorrectedLimit(entry *journal.Entry, timer *sla.Timer, change sla.Change, oldDue time.Time) error {
 	newDue, err := d.counter().LimitDue(timer.Limit, timer.Started, nil)
 	if err != nil {
 		return err
@@ -422,15 +446,9 @@ func (d *decider) addCorrectedLimit(entry *journal.Entry, timer *sla.Timer, base
 	if err != nil {
 		return err
 	}
-	change := sla.Change{
-		Timer:      timer.Name,
-		Kind:       sla.Correct,
-		Limit:      timer.Limit,
-		LimitIndex: timer.LimitIndex,
-		BaseLimit:  base,
-		OldDue:     timer.Due,
-		Later:      calendar.IsLater(newDue, oldDue),
-	}
+	change.Timer, change.Kind = timer.Name, sla.Correct
+	change.Limit, change.LimitIndex = timer.Limit, timer.LimitIndex
+	change.OldDue, change.Later = timer.Due, calendar.IsLater(newDue, oldDue)
 
 	// If the limit runs until a date in the case's data, pausing the timer before that date leaves it without a due
 	// date until it resumes. See untilDue.

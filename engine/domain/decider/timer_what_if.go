@@ -438,7 +438,8 @@ func (w *whatIfCounter) noteChange(e *journal.Entry, change *sla.Change) {
 
 	// The new limit includes the extensions. If nothing says how much of it they are, do not add them again.
 	hasBase := change.BaseLimit != sla.Limit{} && change.BaseLimit != change.Limit
-	if !hasBase && !run.isAllIn(change.Limit.Unit) {
+	isExtendedAgain := change.Extension != 0 // the step's recorded gains were those of its old limit
+	if isExtendedAgain || (!hasBase && !run.isAllIn(change.Limit.Unit)) {
 		run.recorded, run.extensions = change.Limit, nil
 	}
 }

@@ -199,6 +199,32 @@ func TestOpinionIsDueAsItsWordsSayAlsoAfterACorrection(t *testing.T) {
 	}
 }
 
+// The case is extended by 5 working days while it is taken for a house, and is then found to be a shop.
+func TestCorrectedLimitOfAStepIsExtendedAsIfTheStepHadAlwaysHadIt(t *testing.T) {
+	for _, c := range []struct{ house, shop, dueAsHouse, dueAsShop, dueWithOneDay string }{
+		{"until hearing", "3 working days", "2026-03-26 17:00:00", "2026-03-12 17:00:00", "2026-03-06 17:00:00"},
+		{"30 days from noticed", "10 days", "2026-04-02 00:00:00", "2026-03-19 17:00:00", "2026-03-13 17:00:00"},
+		{"3 working days", "10 days", "2026-03-12 17:00:00", "2026-03-19 17:00:00", "2026-03-13 17:00:00"},
+		{"3 working days", "30 days from noticed", "2026-03-12 17:00:00", "2026-04-02 00:00:00", "2026-04-02 00:00:00"},
+	} {
+		choices := generate.Choices{
+			"limit of the check depends": "yes", "limit of the check": c.house, "limit of the check of a shop": c.shop,
+			"dated case": "no",
+		}
+		tell(t, choices, func(s *story) {
+			s.does("", "verify", because("A doubtful plan"))
+			for range 2 {
+				s.correct(s.number, engine.Correct, input{"kind": "house"})
+				s.has(facts{"due step": c.dueAsHouse})
+				s.correct(s.number, engine.Correct, input{"kind": "shop"})
+				s.has(facts{"due step": c.dueAsShop})
+			}
+			s.correct(s.number, engine.Correct, input{"extend-legal": "1 working day"})
+			s.has(facts{"due step": c.dueWithOneDay})
+		})
+	}
+}
+
 func TestCorrectedReceiptMovesALimitThatCountsFromAComputedDate(t *testing.T) {
 	tell(t, generate.Choices{"limit of the check": "5 days from heard_by"}, func(s *story) {
 		s.has(facts{"value heard_by": "2026-03-11", "due step": "2026-03-17 00:00:00"})
