@@ -200,8 +200,8 @@ func (d *decider) recomputeTimers(e *journal.Entry, former *calendar.Calendar) e
 	return d.emit(e)
 }
 
-// recomputeDates adds to e the computed values that the new calendar changes, and moves the timers that depend on
-// them. It also prepares d.facts.
+// recomputeDates adds to e the computed values that the new calendar changes, and moves the timers whose date or choice
+// of limit depends on them. It also prepares d.facts.
 func (d *decider) recomputeDates(e *journal.Entry) error {
 	if !slices.ContainsFunc(d.m.Formulas, (*procedure.Formula).ReadsCalendar) {
 		d.setFacts(nil, "", e.At)
@@ -224,6 +224,11 @@ func (d *decider) recomputeDates(e *journal.Entry) error {
 			change.Kind, change.LimitIndex = sla.Correct, timer.LimitIndex
 			change.FirstLimit, change.FirstDue = first, timer.FirstDue // recomputeTimer then counts FirstDue again
 		}
+	}
+
+	// A new calendar cannot be refused, so a timer whose limit cannot be chosen keeps the one that it has.
+	if err := d.chooseLimitsAgain(e); err != nil && !isRefusal(err) {
+		return err
 	}
 	return nil
 }

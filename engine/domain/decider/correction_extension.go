@@ -274,6 +274,9 @@ func (d *decider) extendStepAgain(
 // correctedAmount returns the amount that an extension has after correction c. That is the new amount if c changes the
 // extension, and otherwise the original amount.
 func correctedAmount(c *journal.Correction, granted *casefile.GrantedTime) calendar.Limit {
+	if c == nil { // a new calendar has changed the step's limit
+		return granted.Added
+	}
 	for _, corrected := range c.Extensions {
 		if corrected.Timer == granted.Timer && corrected.Entry == granted.Seq {
 			return corrected.New

@@ -304,7 +304,8 @@ func (d *decider) chooseLimitAgain(entry *journal.Entry, name string) error {
 	// The case may have changed since the timer started, so even the old values may now select another limit. Switch
 	// only if the correction itself changes the selection, and the timer does not have that limit already.
 	choosesOtherLimit := newIndex != oldIndex && newIndex != timer.LimitIndex
-	correctsDate := journal.FindFieldValue(entry.Data, timer.Limit.Field()) != nil
+	correctsDate := journal.FindFieldValue(entry.Data, timer.Limit.Field()) != nil &&
+		entry.Kind != journal.Recomputed // recomputeDates has already moved the timer
 	if !choosesOtherLimit && !correctsDate {
 		return nil
 	}

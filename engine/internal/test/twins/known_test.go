@@ -316,3 +316,17 @@ func TestApplicationThatCameInTimeStaysSoAfterATransfer(t *testing.T) {
 		s.has(facts{"value is_late": "false"})
 	})
 }
+
+// The same day off takes a shop from the 22 working days of a late application to the usual 15, which end on 24 March.
+func TestDayOffThatMakesAnApplicationPunctualChoosesItsLimitAgain(t *testing.T) {
+	choices := generate.Choices{"formula of lateness": "10 days", "dated case": "no", "odd counting": "no", "limit of the case": "15 working days"}
+	tell(t, choices, func(s *story) {
+		s.waitDays(1)
+		application := s.application()
+		maps.Copy(application.Input, input{"noticed": "2026-02-20", "kind": "shop", "floors": "1"})
+		s.number = s.open(east, application)
+		s.has(facts{"value is_late": "true", "due legal": "2026-04-02 17:00:00"})
+		s.closeOn(calendar.DateOf(2026, time.March, 2), east)
+		s.has(facts{"value is_late": "false", "due legal": "2026-03-24 17:00:00"})
+	})
+}
