@@ -19,11 +19,10 @@ import (
 //
 // The intended differences are in reference/corrections.md:
 //
-//   - The due dates in [world.settledDues] stay.
+//   - The due dates in [world.settledDues] stay, and those in [chosenDues] may differ.
 //   - A route that was taken is not chosen again. If the mistake has changed the route, only the values are compared.
 //   - A correction asks for an opinion that has become necessary, so that request is due later. It recalls none.
 //     It also asks an office that stayed silent in too short a time.
-//   - A step that was due on a stated date gained nothing from an extension, and gains nothing with another limit.
 //   - An office that does a step keeps the share of the total time with which it was asked.
 //   - An office gets one working day if the right date of its opinion leaves it no time (LANGUAGE.md).
 func TestCorrection(t *testing.T) { law(correctionLaw).check(t) }
@@ -47,7 +46,7 @@ func correctionLaw(r *rapid.T, isPlanted bool) string {
 	wrong := w.open(east, application)
 	isOnSameRoute := w.play(w.onSameRoute(right, wrong), right, wrong)
 
-	before, want := w.show(wrong), w.factsOf(right)
+	before, twin, want := w.show(wrong), w.show(right), w.factsOf(right)
 	event, given := engine.Correct, input{field: want["value "+field]}
 	if isEnteredLate {
 		event, given = engine.ReceivedEarlier, input{engine.KeyStated: received}
@@ -60,22 +59,20 @@ func correctionLaw(r *rapid.T, isPlanted bool) string {
 	if !isOnSameRoute {
 		return differences(want.only("value is_", "value size"), got.only("value is_", "value size"))
 	}
-	intended := slices.Concat(w.settledDues(before), chosenDues(before), []string{"state", "next", "word", "due request find"})
-	for _, child := range w.show(right).Children {
-		if w.leavesNoTime(before, child.Due) {
+	intended := slices.Concat(w.settledDues(before), chosenDues(before, twin), []string{"state", "next", "word", "due request find"})
+	for _, child := range twin.Children {
+		isOpen := child.State == nil || openRequests(before)[child.Name] != ""
+		if isOpen && !child.Replaced && w.leavesNoTime(before, child.Due) {
 			intended = append(intended, "due request "+child.Name, "request "+child.Name)
 		}
 	}
 	if before.State != got["state"] { // the right fee is covered, or an office must be asked
 		intended = append(intended, "due")
 	}
-	if w.wasExtendedWhileDated(before) {
-		intended = append(intended, "due step")
-	}
 	if isEnteredLate { // nobody's time in a step begins before the case was entered
 		intended = append(intended, "due step")
 	}
-	for name := range requestNames(before, w.show(right)) {
+	for name := range requestNames(before, twin) {
 		intended = append(intended, "request "+name, "due request "+name, "due step")
 	}
 	return differences(want, got, intended...)

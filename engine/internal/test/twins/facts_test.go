@@ -130,25 +130,25 @@ func (w *world) settledDues(c *view.CaseDetail) (keys []string) {
 	return keys
 }
 
-// chosenDues returns the keys of the due dates that may differ because a later step has entered other values. A limit is
-// chosen when it starts, but a correction or a migration chooses by the values that the case has then (LANGUAGE.md).
-func chosenDues(c *view.CaseDetail) []string {
-	for _, e := range c.History[1:] {
-		if e.Correction == nil && (e.Data["floors"] != nil || e.Data["kind"] != nil || e.Data["is_late"] != nil) {
-			return []string{"due"}
+// chosenDues returns the keys of the due dates that may differ because, in one of the twins, a later step has entered other
+// values. A limit is chosen when it starts, but a correction or a migration chooses by the values that the case has then
+// (LANGUAGE.md).
+func chosenDues(twins ...*view.CaseDetail) (keys []string) {
+	for _, c := range twins {
+		for _, e := range c.History[1:] {
+			switch {
+			case e.Correction != nil:
+			case e.Data["kind"] != nil:
+				return []string{"due"}
+			case e.Data["floors"] != nil:
+				keys = []string{"due legal"}
+			}
 		}
 	}
-	return nil
+	return keys
 }
 
 // leavesNoTime reports whether the office of c has no working time from now until due.
 func (w *world) leavesNoTime(c *view.CaseDetail, due *time.Time) bool {
 	return due != nil && (due.Before(w.now) || c.Calendar.Between(w.now, *due) < time.Minute)
-}
-
-// wasExtendedWhileDated reports whether c was extended in its check, whose limit may be counted from a stated date.
-func (w *world) wasExtendedWhileDated(c *view.CaseDetail) bool {
-	limits := w.procedure.Choices["limit of the check"] + w.procedure.Choices["limit of the check of a shop"]
-	isDated := strings.Contains(limits, "noticed") || strings.Contains(limits, "hearing") || strings.Contains(limits, "seen_at")
-	return isDated && slices.ContainsFunc(c.History, func(e view.Entry) bool { return e.Event == "verify" })
 }

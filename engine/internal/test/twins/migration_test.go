@@ -1,6 +1,8 @@
 package twins
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -19,13 +21,12 @@ import (
 //
 // The intended differences are in rollout.md:
 //
-//   - The due dates in [world.settledDues] stay.
-//   - A step that was due on a stated date gained nothing from an extension, and gains nothing with another limit.
+//   - The due dates in [world.settledDues] stay, and those in [chosenDues] may differ.
 //   - Whether a late claim began a new turn was decided by the old limit (timers.md).
 //   - A route that was taken is not chosen again. If the versions have led to different routes, only the values are
 //     compared.
-//   - A request that was sent keeps its due date, on which silence ends it, and stays even
-//     if version 2 would not have sent it.
+//   - A request that was sent keeps its due date, on which silence ends it. It stays even if version 2 would not have
+//     sent it.
 func TestMigration(t *testing.T) { law(migrationLaw).check(t) }
 
 func migrationLaw(r *rapid.T, isPlanted bool) string {
@@ -40,10 +41,7 @@ func migrationLaw(r *rapid.T, isPlanted bool) string {
 
 	before := w.show(migrant)
 	settled := w.settledDues(before)
-	wasClaimedLater := slices.ContainsFunc(before.History, func(e view.Entry) bool {
-		return e.Event == engine.Claim && e.At.After(before.History[e.Seq-2].At)
-	})
-	if w.wasExtendedWhileDated(before) || wasClaimedLater {
+	if wasClaimedLate(before) {
 		settled = append(settled, "due step")
 	}
 	w.procedure = next
@@ -66,17 +64,42 @@ func migrationLaw(r *rapid.T, isPlanted bool) string {
 	if !isOnSameRoute {
 		return differences(want.only("value is_", "value size", "value deposit"), got.only("value is_", "value size", "value deposit"))
 	}
-	intended := slices.Concat(settled, w.settledDues(before), chosenDues(before), []string{"due request"})
-	requests := requestNames(before, w.show(native))
+	twin, had := w.show(native), factsIn(before)
+	maps.Copy(want, had.only("due request"))
+	intended := slices.Concat(settled, w.settledDues(before), chosenDues(before, twin))
+	requests := requestNames(before, twin)
 	for _, name := range []string{"police", "fire"} {
-		if factsIn(before)["request "+name] != want["request "+name] && old.Choices["silence"] == "yes" {
+		hasOtherDate := dueOfRequest(before, name) != dueOfRequest(twin, name)
+		if hasOtherDate && old.Choices["silence"] == "yes" && had["request "+name] != want["request "+name] {
 			requests[name]++ // silence has ended the request of only one twin
 		}
 	}
 	for name := range requests {
-		intended = append(intended, "request "+name, "word "+name, "state", "next", "due step")
+		intended = append(intended, "request "+name, "due request "+name, "word "+name, "state", "next", "due step")
 	}
 	return differences(want, got, intended...)
+}
+
+// wasClaimedLate reports whether c has waited in the queue of its present step before somebody claimed it.
+func wasClaimedLate(c *view.CaseDetail) bool {
+	var state string
+	for i, e := range c.History {
+		state = cmp.Or(e.To, state)
+		if e.Event == engine.Claim && state == c.State && e.At.After(c.History[i-1].At) {
+			return true
+		}
+	}
+	return false
+}
+
+// dueOfRequest returns the due date of the latest request of that name, even if it has ended.
+func dueOfRequest(c *view.CaseDetail, name string) (due string) {
+	for _, child := range c.Children {
+		if child.Name == name {
+			due = timeText(child.Due)
+		}
+	}
+	return due
 }
 
 // adopt puts a version in force in a ward.

@@ -17,6 +17,7 @@ import (
 // conditions of other offices, the reasons in its history, and its values.
 //
 // The intended differences are in cases.md: the new case starts at the first step, with new time limits and requests.
+// If it then lapses, no result is left for an objection to bar.
 func TestTransfer(t *testing.T) { law(transferLaw).check(t) }
 
 func transferLaw(r *rapid.T, isPlanted bool) string {
@@ -69,10 +70,11 @@ func transferLaw(r *rapid.T, isPlanted bool) string {
 			found += "the result was signed against an objection\n"
 		}
 	}
-	if w.show(arrived).State == "lapsed" { // an objection bars nothing any more
-		return found
+	var intended []string
+	if w.show(arrived).State == "lapsed" {
+		intended = []string{"word"}
 	}
-	return found + differences(want.only("word", "value is_"), w.factsOf(arrived).only("word", "value is_"))
+	return found + differences(want.only("word", "value is_"), w.factsOf(arrived).only("word", "value is_"), intended...)
 }
 
 func earlierReasons(c *view.CaseDetail) (texts []string) {
