@@ -199,6 +199,32 @@ func TestOpinionIsDueAsItsWordsSayAlsoAfterACorrection(t *testing.T) {
 	}
 }
 
+// The case is extended by 5 working days while it is taken for a house, and is then found to be a shop.
+func TestCorrectedLimitOfAStepIsExtendedAsIfTheStepHadAlwaysHadIt(t *testing.T) {
+	for _, c := range []struct{ house, shop, dueAsHouse, dueAsShop, dueWithOneDay string }{
+		{"until hearing", "3 working days", "2026-03-26 17:00:00", "2026-03-12 17:00:00", "2026-03-06 17:00:00"},
+		{"30 days from noticed", "10 days", "2026-04-02 00:00:00", "2026-03-19 17:00:00", "2026-03-13 17:00:00"},
+		{"3 working days", "10 days", "2026-03-12 17:00:00", "2026-03-19 17:00:00", "2026-03-13 17:00:00"},
+		{"3 working days", "30 days from noticed", "2026-03-12 17:00:00", "2026-04-02 00:00:00", "2026-04-02 00:00:00"},
+	} {
+		choices := generate.Choices{
+			"limit of the check depends": "yes", "limit of the check": c.house, "limit of the check of a shop": c.shop,
+			"dated case": "no",
+		}
+		tell(t, choices, func(s *story) {
+			s.does("", "verify", because("A doubtful plan"))
+			for range 2 {
+				s.correct(s.number, engine.Correct, input{"kind": "house"})
+				s.has(facts{"due step": c.dueAsHouse})
+				s.correct(s.number, engine.Correct, input{"kind": "shop"})
+				s.has(facts{"due step": c.dueAsShop})
+			}
+			s.correct(s.number, engine.Correct, input{"extend-legal": "1 working day"})
+			s.has(facts{"due step": c.dueWithOneDay})
+		})
+	}
+}
+
 func TestCorrectedReceiptMovesALimitThatCountsFromAComputedDate(t *testing.T) {
 	tell(t, generate.Choices{"limit of the check": "5 days from heard_by"}, func(s *story) {
 		s.has(facts{"value heard_by": "2026-03-11", "due step": "2026-03-17 00:00:00"})
@@ -288,5 +314,19 @@ func TestApplicationThatCameInTimeStaysSoAfterATransfer(t *testing.T) {
 		s.transfer()
 		s.does("", "submit", nil)
 		s.has(facts{"value is_late": "false"})
+	})
+}
+
+// The same day off takes a shop from the 22 working days of a late application to the usual 15, which end on 24 March.
+func TestDayOffThatMakesAnApplicationPunctualChoosesItsLimitAgain(t *testing.T) {
+	choices := generate.Choices{"formula of lateness": "10 days", "dated case": "no", "odd counting": "no", "limit of the case": "15 working days"}
+	tell(t, choices, func(s *story) {
+		s.waitDays(1)
+		application := s.application()
+		maps.Copy(application.Input, input{"noticed": "2026-02-20", "kind": "shop", "floors": "1"})
+		s.number = s.open(east, application)
+		s.has(facts{"value is_late": "true", "due legal": "2026-04-02 17:00:00"})
+		s.closeOn(calendar.DateOf(2026, time.March, 2), east)
+		s.has(facts{"value is_late": "false", "due legal": "2026-03-24 17:00:00"})
 	})
 }
