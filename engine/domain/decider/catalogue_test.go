@@ -38,7 +38,7 @@ func TestRandomCasesOfShippedProceduresSatisfyDeciderInvariants(t *testing.T) {
 
 func TestRandomCasesOfRandomProceduresSatisfyDeciderInvariants(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
-		drawn := generate.NewProcedure(r, generate.Choices{"confidential": "no"})
+		drawn := generate.NewProcedure(r, generate.Choices{"confidential": "no", "rooms": "no"})
 		m, _, problems := source.Procedure(generate.Name+".yaml", []byte(drawn.Text), drawn.File)
 		if m == nil {
 			r.Fatal(problems)

@@ -53,6 +53,14 @@ func (p *Procedure) Next(t *rapid.T, mayChange func(choice string) bool) *Proced
 	return next
 }
 
+// With returns the next version of p, which makes the given choices in another way.
+func (p *Procedure) With(t *rapid.T, changed Choices) *Procedure {
+	next := &Procedure{Version: p.Version + 1, Choices: maps.Clone(p.Choices)}
+	maps.Copy(next.Choices, changed)
+	next.write(t)
+	return next
+}
+
 // File returns the file of p, or of a procedure that p opens as a child case.
 func (p *Procedure) File(name string) ([]byte, error) {
 	if name == Name {

@@ -9,6 +9,7 @@
 //   - limit_test.go: the same words give the same due date in a timer, a state and an opinion.
 //   - schedule_test.go: a change to a district that is scheduled is like one that is made at once.
 //   - money_test.go: it does not matter when a fee is paid, or in how many parts.
+//   - list_test.go: a list of three is like three fields and three requests that are written out.
 //   - cache_test.go: a server that has been running answers like a new one.
 //
 // A law lists its intended differences, each with the guide that promises it. Add one only if an officer would want it.

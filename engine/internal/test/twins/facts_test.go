@@ -29,6 +29,12 @@ func factsIn(c *view.CaseDetail) facts {
 	for field := range c.Values {
 		f["value "+field] = c.Values.Text(field)
 	}
+	delete(f, "value rooms")
+	for _, room := range c.Values.Records("rooms") {
+		for column := range room {
+			f["value rooms."+room.Text("n")+"."+column] = room.Text(column)
+		}
+	}
 
 	for _, timer := range slices.Concat(c.Timers, []view.Timer{{Name: "step", Deadline: c.Step}}) {
 		if timer.Running && timer.Name != "visit" {

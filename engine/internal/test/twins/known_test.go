@@ -32,7 +32,7 @@ func tell(t *testing.T, choices generate.Choices, play func(s *story)) {
 		"condition": "outcomes.all(o, o == 'done')",
 	}
 	for _, part := range []string{
-		"short form", "confidential", "internal", "short cut", "fire brigade", "survey", "other office", "posting", "task",
+		"rooms", "short form", "confidential", "internal", "short cut", "fire brigade", "survey", "other office", "posting", "task",
 		"payment", "floors are sent", "only large cases", "limit of the consultation depends", "limit of the check depends",
 	} {
 		fixed[part] = "no"

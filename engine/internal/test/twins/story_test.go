@@ -40,17 +40,57 @@ func (w *world) fill(form view.Form) input {
 	given := input{}
 	for _, field := range form {
 		isOffered := slices.Contains([]string{
-			"floors", "kind", "hearing", "street", "tax", "amount", "plan", engine.KeyReason, procedure.FeePaid,
+			"floors", "kind", "hearing", "street", "tax", "amount", "plan", "rooms", engine.KeyReason, procedure.FeePaid,
 		}, field.Name)
 		if field.Name == procedure.FeePaid && w.leavesFee {
 			continue
 		}
 		isNeeded := field.Required || field.IsAwaited
 		if isNeeded || (isOffered && rapid.Bool().Draw(w.r, "give "+field.Name)) {
-			given[field.Name] = w.value(field)
+			given[field.Name] = w.valueOrList(field)
 		}
 	}
 	return given
+}
+
+func (w *world) valueOrList(field view.FormField) any {
+	if field.Name != "rooms" {
+		return w.value(field)
+	}
+	rooms := make([]input, rapid.IntRange(0, 3).Draw(w.r, "rooms"))
+	for i := range rooms {
+		rooms[i] = w.room()
+	}
+	return rooms
+}
+
+// roomCells gives the values of a room's cells. They are few, so that a room which is drawn again is often unchanged.
+var roomCells = map[string][]string{
+	"use": {"living", "storage"}, "area": {"2", "1", "4"}, "office": {"fire", "police"}, "keeper": {"Lan", "", "Minh"},
+}
+
+func (w *world) room() input {
+	room := input{}
+	for _, column := range slices.Sorted(maps.Keys(roomCells)) {
+		room[column] = rapid.SampledFrom(roomCells[column]).Draw(w.r, column)
+	}
+	return room
+}
+
+// otherRooms draws a change to the rooms that c has: a room is added, removed or changed.
+func (w *world) otherRooms(c *view.CaseDetail) (rooms []input) {
+	for _, room := range c.Values.Records("rooms") {
+		rooms = append(rooms, input{"n": room["n"]})
+	}
+	i := rapid.IntRange(0, len(rooms)).Draw(w.r, "room")
+	switch {
+	case i == len(rooms):
+		return append(rooms, w.room())
+	case rapid.Bool().Draw(w.r, "remove"):
+		return slices.Delete(rooms, i, i+1)
+	}
+	maps.Copy(rooms[i], w.room())
+	return rooms
 }
 
 func (w *world) value(field view.FormField) string {
@@ -106,6 +146,10 @@ func (w *world) stepOf(kinds []string, cases ...string) bool {
 	case "work":
 		return w.act(w.showAll(cases), isWork)
 	case "correct":
+		if w.show(cases[0]).Values["rooms"] != nil && rapid.Bool().Draw(w.r, "correct the rooms") {
+			rooms := w.otherRooms(w.show(cases[0]))
+			return alike(cases, func(number string) bool { return w.correct(number, engine.Correct, input{"rooms": rooms}) })
+		}
 		field, value := w.otherValue()
 		return alike(cases, func(number string) bool { return w.correct(number, engine.Correct, input{field: value}) })
 	case "pay":
