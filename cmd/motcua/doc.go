@@ -5,8 +5,8 @@
 //	motcua serve --demo
 //	motcua case list --any-overdue
 //
-// The guides are in the folder docs, and docs/reference/commands.md describes every command and flag. Benchmarks and
-// scored simulations are in a separate program, motcua-lab.
+// The guides are in the folder docs, and --help describes every command and its flags. Benchmarks and scored
+// simulations are in a separate program, motcua-lab.
 //
 // # The source
 //

@@ -31,6 +31,7 @@ export SOURCE_DATE_EPOCH CGO_ENABLED=0
 created=$(date --utc --date="@$SOURCE_DATE_EPOCH" +%FT%TZ)
 "$here/breaks.sh"
 go -C "$here" build -trimpath -o "$work/" tool
+go build -trimpath -o "$work/motcua" ./cmd/motcua # for this machine, to print the help
 
 # notice TITLE FILE... prints licence files under a title. It fails if no file is given.
 notice() {
@@ -56,27 +57,22 @@ notices() {
     done
 }
 
-# manuals FOLDER writes a man page for each command, from its section of the command reference.
+# manuals FOLDER SUMMARY WORD... writes a man page for the command that the words name, such as "motcua case", and for
+# each of its subcommands. It converts their help.
 manuals() {
-  mkdir -p "$1"
-  awk -v folder="$1" -v release="\"${created%T*}\" \"motcua ${version#v}\"" '
-    /^## / { page = "" }
-    /^##+ motcua/ {
-      close(page)
-      name = $2
-      for (i = 3; i <= NF; i++) name = name "-" $i
-      page = folder "/" name ".1"
-      getline; getline # the summary
-      printf "%% \"%s\" 1 %s \"motcua manual\"\n\n# NAME\n\n%s - %s\n\n# SYNOPSIS\n", toupper(name), release, name, $0 >page
-      next
-    }
-    /^\*\*[A-Za-z ]+\*\*$/ { gsub(/\*/, ""); $0 = "# " toupper($0) }
-    /^- \[motcua/ { sub(/\[/, "**"); sub(/\]\([^)]*\)/, "**") }
-    page { print >page }
-  ' cmd/motcua/docs/reference/commands.md
-  for page in "$1"/*.1; do
-    "$work/go-md2man" <"$page" | gzip -9n >"$page.gz"
-    rm "$page"
+  local folder=$1 summary=$2 name help word text
+  shift 2
+  name=$(IFS=- && echo "$*")
+  help=$(env -i "$work/motcua" "${@:2}" --help --lang en)
+  mkdir -p "$folder"
+  {
+    printf '%% "%s" 1 "%s" "motcua %s" "motcua manual"\n\n' "${name^^}" "${created%T*}" "${version#v}"
+    printf '# NAME\n\n%s - %s\n\n' "$name" "$summary"
+    awk -f "$here/manual.awk" <<<"$help"
+  } | "$work/go-md2man" | gzip -9n >"$folder/$name.1.gz"
+
+  sed -nE '1,/^Usage:$/d; /^  (motcua|help|completion) /d; /^  [a-z]+  /p' <<<"$help" | while read -r word text; do
+    manuals "$folder" "$text" "$@" "$word"
   done
 }
 
@@ -119,7 +115,7 @@ for platform in $platforms; do
     --add-file=cmd/internal/server/alerts.yaml HEAD "${shipped[@]}"
   written+=("$archive")
   if [ "$os" = linux ]; then
-    manuals "$stage/man"
+    manuals "$stage/man" "A workflow engine for public administration" motcua
     git archive --prefix=doc/ HEAD "${shipped[@]}" | tar -x --no-same-permissions -C "$stage" # gives the files the commit's time, which nfpm preserves
     deb=motcua_${version#v}_$arch.deb
     VERSION=$version ARCH=$arch STAGE=$stage "$work/nfpm" package --config "$here/nfpm.yaml" --target "$out/$deb" >/dev/null
