@@ -127,11 +127,12 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 		t.Errorf("%d lines:\n%s", lines, text)
 	}
 	for _, want := range []string{
-		"Met Confirmed Unconfirmed Late Not yet due Possible buck-passing w29 2 0 30 0 0 1",
+		"Was the original due date met? Met No, for a confirmed reason Unconfirmed Late Not yet due",
+		"Possible buck-passing w29 2 0 30 0 0 1",
 		"w25 2 0 26 0 0 1 25 other districts 50 0 325 0 0 25 in all 60 0 465 0 0 30",
 		"list): 465 cases are on time according to the office's own record, " +
 			"but nobody else has confirmed that record (a, …) w0: it; and 1 more",
-		"and 10 other kinds of action",
+		"and 11 other kinds of action",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
 			t.Errorf("%q is not in\n%s", want, text)

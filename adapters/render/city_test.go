@@ -34,7 +34,7 @@ func TestCityReportNamesDistrictThatMissedMostOnlyIfThereIsNoTie(t *testing.T) {
 		west := report.DistrictCount{Title: "West", Counts: report.Counts{Missed: missedInWest}}
 		p := NewPrinter(i18n.EN)
 		p.writeCityHeadline(&report.City{Period: "2026-W47", Districts: []report.DistrictCount{east, west}})
-		if got := p.String(); strings.Contains(got, "East missed the most due dates: 2 of its 5.") != want {
+		if got := p.String(); strings.Contains(got, "East had the most late cases: 2 of its 5.") != want {
 			t.Errorf("West missed %d, and the headline is %q", missedInWest, got)
 		}
 	}

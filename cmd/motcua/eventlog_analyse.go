@@ -47,27 +47,28 @@ func logAnalyseCmd(app *app) *cobra.Command {
 	flags := app.Flags(cmd)
 	flags.Add(&analyse.UnitNames, "--unit KEY", "Read each event's unit from the attribute KEY, or with the rule named KEY in the mapping file (repeatable)")
 	flags.Add(&analyse.ActorKey, "--actor KEY", "Also measure handovers between people, reading each person from this attribute")
-	flags.Add(&analyse.ActivityKey, "--activity KEY", "Read activities from this attribute (default: concept:name)")
-	flags.Add(&analyse.Repeats, "--lifecycle VALUE", "When counting repeated activities, count only events with this lifecycle:transition value")
-	flags.Choice(&analyse.missing, "--missing skip|break|own", `Choose how to treat an event that has no unit: skip ignores the event, break splits the case's sequence of units at the event, and own treats "no unit" as a separate unit`)
-	flags.Choice(&analyse.order, "--order file|time", "Order events as in the file, or by time")
 	flags.Add(&analyse.calendar, "--calendar NAME|FILE", "Count working time by this calendar (default: the calendar in the mapping file, or weekdays)")
+	flags.Add(&analyse.mapFile, "--map FILE", "Read further options from this mapping file")
 
+	flags = flags.Under("Choose the output")
 	// Both flags select one case, and differ only in how run prints it.
 	flags.Add(&analyse.Only, "--case CASE", "Show only this case, visit by visit")
 	flags.Add(&analyse.Only, "--thread CASE", "Draw the path of this case through the units as SVG")
 	cmd.MarkFlagsMutuallyExclusive("thread", "case")
 	flags.Range(&analyse.Top, 0, cli.Unlimited, "--top N", "Show N lines of each list in the text output")
+	flags.Add(&analyse.casesFile, "--cases FILE", "Write a CSV file with one row for each case and each --unit")
+	flags.Add(&analyse.findingsFile, "--findings FILE", "Write findings to FILE as JSON lines")
+	flags.Add(&analyse.indicators, "--indicators NAME|FILE", "Detect the findings for --findings with this set of indicators")
 
+	flags = flags.Under("Read the log")
+	flags.Add(&analyse.ActivityKey, "--activity KEY", "Read activities from this attribute (default: concept:name)")
+	flags.Add(&analyse.Repeats, "--lifecycle VALUE", "When counting repeated activities, count only events with this lifecycle:transition value")
+	flags.Choice(&analyse.missing, "--missing skip|break|own", `Choose how to treat an event that has no unit: skip ignores the event, break splits the case's sequence of units at the event, and own treats "no unit" as a separate unit`)
+	flags.Choice(&analyse.order, "--order file|time", "Order events as in the file, or by time")
 	flags.Add(&analyse.CaseColumn, "--case-column COLUMN", "Read case ids from this CSV column (default: case:concept:name). For OCEL, name the object type that represents a case (default: case, or the log's only object type)")
 	flags.Add(&analyse.TimeColumn, "--time-column COLUMN", "Read timestamps from this CSV column (default: time:timestamp). A timestamp without a UTC offset is read in the calendar's time zone")
 	flags.Add(&analyse.StartColumn, "--start-column COLUMN", "Read each activity's start time from this CSV column; each row then gives two events, a start and a completion")
 	flags.Add(analyse.parseTimeFormat, "--time-format FORMAT", "Parse CSV dates in this format, such as mm/dd/yyyy (default: detected, day before month)")
-
-	flags.Add(&analyse.mapFile, "--map FILE", "Read further options from this mapping file")
-	flags.Add(&analyse.casesFile, "--cases FILE", "Write a CSV file with one row for each case and each --unit")
-	flags.Add(&analyse.findingsFile, "--findings FILE", "Write findings to FILE as JSON lines")
-	flags.Add(&analyse.indicators, "--indicators NAME|FILE", "Detect the findings for --findings with this set of indicators")
 	return cmd
 }
 

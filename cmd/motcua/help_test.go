@@ -94,3 +94,17 @@ func TestCaseListHelpShowsEverydayFlagsFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestHelpDividesLongListsOfFlagsIntoGroups(t *testing.T) {
+	const longest = 15
+	root := newRoot()
+	for _, words := range allVerbs() {
+		c, _, err := root.Find(words)
+		must(t, err)
+		for _, group := range cli.GroupFlags(c.LocalFlags()) {
+			if len(group.Flags) > longest {
+				t.Errorf("%s lists %d flags under %q, want at most %d", c.CommandPath(), len(group.Flags), group.Heading, longest)
+			}
+		}
+	}
+}

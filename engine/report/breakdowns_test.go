@@ -95,7 +95,7 @@ func TestOverviewRanksDistrictsByMissedDueDatesAndPraisesNoDistrictThatMissedOne
 	if got := fmt.Sprint(doc.Praised); got != "[brisk]" {
 		t.Errorf("praised: %s", got)
 	}
-	wantText(t, doc, "shelving missed the most due dates: 24 of its 32.", "brisk had all 32 applications on time.")
+	wantText(t, doc, "shelving had the most late cases: 24 of its 32.", "brisk had all 32 applications on time.")
 }
 
 // The office keeps every case for too long. In March it makes 18 of 24 late, and in April 2 of 24, each with an overrun

@@ -188,7 +188,7 @@ func TestOverviewMessageListsOverdueCaseUnderItsAssigneeAndNamesTheUnitThatLostM
 	message := render.OverviewMessage(doc, i18n.EN)
 	for _, want := range []string{
 		"Overdue:\n- Office: " + doc.AnyOverdue[0].Number,
-		"; in this step since 18/03/2026; most time lost so far: Desk)",
+		"; in this step since 18/03/2026; largest overrun so far: Desk)",
 	} {
 		if !strings.Contains(message, want) {
 			t.Errorf("OverviewMessage lacks %q:\n%s", want, message)

@@ -67,6 +67,7 @@ func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.
 		}
 		all = append(all, Setting{Name: flag.Name, Value: printableValue(flag), Source: source})
 	})
+	slices.SortFunc(all, func(a, b Setting) int { return strings.Compare(a.Name, b.Name) })
 	for _, name := range slices.Sorted(maps.Keys(inFile)) {
 		diags = append(diags, unknownSetting(file, name, all))
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 func (b *overviewBuilder) charts() []weekChart {
-	missed := b.chart(b.Tr("Missed their due date"), "danger", func(w report.WeekCount) ui.Figure {
+	missed := b.chart(b.Tr("Late cases"), "danger", func(w report.WeekCount) ui.Figure {
 		return b.count(w.Missed, view.Query{Report: view.ReportFilter{MissedIn: w.Week}})
 	})
 	received := b.chart(b.Tr("chart::Received"), "", func(w report.WeekCount) ui.Figure {

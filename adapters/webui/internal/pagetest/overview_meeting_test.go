@@ -77,7 +77,7 @@ func TestOverviewPageShowsFiguresOfLastFourWeeksByDefault(t *testing.T) {
 		"1 case is overdue. No case is in a loop.",
 		"3 applications are pending. In the last 4 weeks, 50.0% were on time (1 of 2).",
 		"Received 4 in the last 4 weeks",
-		"Missed their due date 1 in the last 4 weeks",
+		"Late cases 1 in the last 4 weeks",
 		leadersAtMeeting,
 		"Waiting for an applicant, a date or another office 0 1",
 	)
@@ -100,7 +100,7 @@ func TestOverviewOnMondayNamesStepThatCausedLastWeeksDelayAsBottleneck(t *testin
 	p.transition(overdue, "chi", "send_back")
 
 	p.expect(p.getInEnglish("chi", "/city"), http.StatusOK, "Bottleneck: <b>Sign</b>", "1 late case",
-		"Most time lost so far: Leaders<")
+		"Largest overrun so far: Leaders<")
 	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, "56 h of overrun")
 }
 

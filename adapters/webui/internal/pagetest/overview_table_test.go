@@ -47,7 +47,7 @@ func TestWardFiguresInProvinceOverviewMatchWardsOwnOverview(t *testing.T) {
 	page := p.getInEnglish("dung", province)
 	p.expectLines(page,
 		"No case is overdue. No case is in a loop.",
-		"In November 2026, 67.7% were on time (63 of 93). Ward xa-d missed the most due dates: 24 of its 30.",
+		"In November 2026, 67.7% were on time (63 of 93). Ward xa-d had the most late cases: 24 of its 30.",
 		"Total 0 0 30 67.7% 63 of 93 0",
 		"Ward xa-b 0 0 0 100.0% 30 of 30 0",
 		"Ward xa-c 0 0 6 80.0% 24 of 30 0",
