@@ -1,4 +1,4 @@
-# Patroni for a province. This part is the same on all three machines. The guide failover.md adds each machine's
+# Patroni for a province. This part is the same on all three machines. patroni.sh adds each machine's
 # name, addresses and passwords.
 scope: motcua
 
