@@ -19,7 +19,7 @@ var (
 	permitSection  = section{"../../README.md", "A procedure is a state machine"}
 	townsSection   = section{"../../README.md", "Run it in two districts"}
 	goGetSection   = section{"docs/go.md", "Embed motcua in Go"}
-	appRoleSection = section{"docs/go.md", "10. Switch to PostgreSQL"}
+	appRoleSection = section{"docs/reference/library.md", "PostgreSQL"}
 	dumpSection    = section{"docs/reference/postgresql.md", "Backups"}
 	repairSection  = section{"docs/reference/recovery.md", "Repair an entry"}
 	citusSection   = section{"docs/reference/postgresql.md", "Set up a cluster"}
@@ -31,7 +31,6 @@ var testedElsewhere = []section{
 	{"docs/http.md", "Use it from TypeScript"}, // TestTypeScriptGuideWorksAsWritten
 	{"docs/operations.md", "Install"},          // testdata/install.sh
 	{"docs/failover.md", ""},                   // testdata/failover.sh, which fails if it misses a block
-	{"docs/reference/commands.md", ""},         // TestHelpExamplesRunSuccessfully, except the example for Let's Encrypt
 }
 
 // dataKinds are the kinds of block that hold no commands.
@@ -139,12 +138,16 @@ func TestInlineCommandsInGuidesExist(t *testing.T) {
 // A newcomer needs only the README to catch a district that deviates, and to replay an overdue case that is in a loop.
 func TestReadmeRunsItsProcedureInTwoDistricts(t *testing.T) {
 	testenv.Program(t, "bash")
-	_, rest, _ := strings.Cut(readGuide(t, townsSection.file), "```yaml\n")
-	procedure, _, _ := strings.Cut(rest, "```")
+	readme := readGuide(t, townsSection.file)
+	firstBlock := func(kind string) string {
+		_, rest, _ := strings.Cut(readme, "```"+kind+"\n")
+		text, _, _ := strings.Cut(rest, "```")
+		return text
+	}
 	commands := strings.Replace(townsSection.commands(t, 1)[0], "catalogue verify", "catalogue verify || echo status $?", 1)
 
-	guide := "```sh\ncat > permit.yaml <<'END'\n" + procedure + "END\n" + commands + "```\n```text\n" +
-		"permit v2 v3 DIFFERS\nstatus 1\nOVERDUE 2 — IN A LOOP\n7 11/03/2026 17:00 automatic expired (decision) … same\n```\n"
+	guide := "```sh\ncat > permit.yaml <<'END'\n" + firstBlock("yaml") + "END\n" + commands + "```\n" +
+		"```text\nstatus 1\n" + firstBlock("text") + "```\n"
 	for _, diag := range followGuide(t, guide) {
 		t.Error(diag)
 	}

@@ -28,9 +28,9 @@ roles: {office: [office], chair: [office], fire: [fire], parks: [parks], roads: 
 procedures: {permit: {version: 1}}
 `
 
-// recipe returns the permit of the guide on procedures, changed as the recipe with a title says.
+// recipe returns the permit of the reference on requests, changed as the recipe with a title says.
 func recipe(t *testing.T, title string) string {
-	guide := readGuide(t, "docs/procedures.md")
+	guide := readGuide(t, "docs/reference/requests.md")
 	_, file, _ := strings.Cut(guide, "cat > permit.yaml <<'END'\n")
 	file, _, _ = strings.Cut(file, "END\n")
 	if title == "" {

@@ -17,10 +17,10 @@ import (
 	shipped "github.com/motcua/motcua/procedures"
 )
 
-// TestDueDatesMatchHandWorkedExamples checks every date that due-dates.md works out by hand. It opens and moves a
+// TestDueDatesMatchHandWorkedExamples checks every date that testdata/due-dates.md works out. It opens and moves a
 // case as each row describes, and compares the due instant of its limit.
 func TestDueDatesMatchHandWorkedExamples(t *testing.T) {
-	b, err := os.ReadFile("due-dates.md")
+	b, err := os.ReadFile("testdata/due-dates.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -38,7 +38,7 @@ func runDiagnostics(t *testing.T, cases []diagnosticCase) {
 //	C22 open.when [yes] [urgent]    The error C22 at the key open.when, about the value yes and the field urgent.
 //	C47W states.check [check]       A W marks a warning.
 //
-// procedures/LANGUAGE.md says what each code means.
+// [messages] says what each code means.
 func brief(diags []Diagnostic) string {
 	var lines []string
 	for _, f := range diags {

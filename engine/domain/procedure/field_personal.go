@@ -2,7 +2,7 @@ package procedure
 
 import "slices"
 
-// personalNames lists the names of the fields that are evidently about a person. LANGUAGE.md repeats the list.
+// personalNames lists the names of the fields that are evidently about a person.
 var personalNames = []string{
 	"applicant_name", Address, Phone, CollectedBy, SignedBy, PostalCode, // the language's own fields
 

@@ -184,8 +184,8 @@ func runLicence(t *testing.T, observe func(*licence) any, cases []licenceCase) {
 
 // reported observes the diagnostics that have one of the given codes, and the errors C03, C04 and C06, which keep
 // later checks from running. They are written as by [brief], but without the arguments of C04. If a code has several
-// causes, the cause precedes the path, as "role" does in "C03 role states.sign.owner [nobody]". The codes are explained
-// under "The checks" in procedures/LANGUAGE.md.
+// causes, the cause precedes the path, as "role" does in "C03 role states.sign.owner [nobody]". [messages] explains the
+// codes.
 func reported(codes ...string) func(*licence) any {
 	return func(l *licence) any {
 		_, diags := l.compile()

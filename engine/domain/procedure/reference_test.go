@@ -8,17 +8,13 @@ import (
 )
 
 // Package source checks the keys of the reference, and runs its examples.
-func TestLanguageReferenceListsEveryDiagnosticCodeAndKeyword(t *testing.T) {
+func TestLanguageReferenceListsEveryKeyword(t *testing.T) {
 	b, err := os.ReadFile("../../../procedures/LANGUAGE.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	reference := string(b)
 	var want []string
-	for code := range messages {
-		code, _, _ = strings.Cut(code, " ")
-		want = append(want, "\n- "+code)
-	}
 	for _, root := range roots {
 		want = append(want, "\n- `"+root+".")
 	}
@@ -34,6 +30,20 @@ func TestLanguageReferenceListsEveryDiagnosticCodeAndKeyword(t *testing.T) {
 	for _, s := range want {
 		if !strings.Contains(reference, s) {
 			t.Errorf("the reference lacks %q", s)
+		}
+	}
+}
+
+// Package source makes each of these mistakes, and checks that it is reported.
+func TestEveryDiagnosticCodeHasAMistakeThatTriggersIt(t *testing.T) {
+	mistakes, err := os.ReadFile("../source/testdata/mistakes.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for key := range messages {
+		code, _, _ := strings.Cut(key, " ")
+		if code != "C40" && !strings.Contains(string(mistakes), "\n"+code+" ") { // only a store can report C40
+			t.Errorf("source/testdata/mistakes.txt lacks %s", code)
 		}
 	}
 }

@@ -50,34 +50,28 @@ func TestLanguageReferenceListsExactlyTheKeysThatParserAccepts(t *testing.T) {
 	}
 }
 
-// For each check, the reference gives a change to a valid file. That change must trigger the check.
-func TestEachMistakeShownInLanguageReferenceTriggersItsDocumentedDiagnostic(t *testing.T) {
+// For each check, testdata/mistakes.txt gives a change to an example of the reference. It must trigger the check.
+func TestEachMistakeInAnExampleOfLanguageReferenceTriggersItsDiagnostic(t *testing.T) {
 	files := shipped(t)
 	files["survey"] = []byte(surveyProcedure)
 	lookup := lookupIn(files)
-	permit := example(t, "The long form")
+	headings := map[string]string{"long": "The long form", "short": "The short form", "fee": "Computed fields"}
 	change := regexp.MustCompile("`([^`]*)` → `([^`]*)`(?: and a new line `([^`]*)`)?")
-	for _, item := range strings.Split(reference(t, "The checks"), "\n- ")[1:] {
-		code, text := item[:strings.IndexAny(item, ":,")], permit
-		if code == "C40" { // only a store can tell
+	for line := range strings.Lines(string(readFile(t, "testdata/mistakes.txt"))) {
+		if strings.HasPrefix(line, "#") {
 			continue
 		}
-		if strings.Contains(item, ": a short file ") {
-			text = example(t, "The short form")
-		}
-		if strings.Contains(item, "the example of a computed fee") {
-			text = example(t, "Computed fields")
-		}
-		for _, c := range change.FindAllStringSubmatch(item, -1) {
+		words := strings.Fields(line)
+		code, isWarning, text := words[0], words[1] == "warning", example(t, headings[words[2]])
+		for _, c := range change.FindAllStringSubmatch(line, -1) {
 			if c[3] != "" {
 				c[2] += "\n    " + c[3]
 			}
 			text = strings.Replace(text, c[1], c[2], 1)
 		}
 		_, _, diags := Lint(code, []byte(text), lookup)
-		isWarning := strings.HasPrefix(item[len(code):], ", a warning:")
 		if !slices.ContainsFunc(diags, func(f Diagnostic) bool { return f.Code == code && f.Warning == isWarning }) {
-			t.Errorf("%s\ngives:\n%s", item, formatDiagnostics(diags))
+			t.Errorf("%sgives:\n%s", line, formatDiagnostics(diags))
 		}
 	}
 }

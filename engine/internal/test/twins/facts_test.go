@@ -110,7 +110,7 @@ func (w *world) onSameRoute(a, b string) func() bool {
 
 // settledDues returns the keys of the due dates of c that nothing may move any more. A missed limit stays missed, and an
 // applicant's wait is never shortened (reference/corrections.md, rollout.md). A later turn of a limit in clock hours has
-// the working time that the first visit had (timers.md).
+// the working time that the first visit had (reference/due-dates.md).
 func (w *world) settledDues(c *view.CaseDetail) (keys []string) {
 	hasPassed := func(due *time.Time) bool { return due != nil && due.Before(w.now) }
 	for _, timer := range c.Timers {

@@ -21,7 +21,7 @@ import (
 //
 //   - The due dates in [world.settledDues] stay.
 //   - A step that was due on a stated date gained nothing from an extension, and gains nothing with another limit.
-//   - Whether a late claim began a new turn was decided by the old limit (timers.md).
+//   - Whether a late claim began a new turn was decided by the old limit (reference/due-dates.md).
 //   - A route that was taken is not chosen again. If the versions have led to different routes, only the values are
 //     compared.
 //   - A request that was sent keeps its due date, on which silence ends it, and stays even
