@@ -154,6 +154,7 @@ func (d *decider) askRequired(missing []*procedure.Child) error {
 			return err
 		}
 		e.ChildRequests = append(e.ChildRequests, req)
+		d.recallReplaced(e, declared.Name) // the request for a changed item may still be open
 	}
 
 	if len(e.ChildRequests) == 0 {

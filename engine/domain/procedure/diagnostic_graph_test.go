@@ -331,8 +331,6 @@ func TestCompileReportsInvalidGuards(t *testing.T) {
 		{"1u == 1u", `C18 states.check.transitions.plan.choose.1.when [uint is not part of the guard language]`},
 		{"null == null", `C18 states.check.transitions.plan.choose.1.when [null_type is not part of the guard language]`},
 		{"{'a': 1} == {'a': 1}", `C18 states.check.transitions.plan.choose.1.when [{} is not part of the guard language]`},
-		{"['a'].map(x, x) == ['a']", `C18 states.check.transitions.plan.choose.1.when [map is not part of the guard language]`},
-		{"outcomes.filter(o, o == 'done') == []", `C18 states.check.transitions.plan.choose.1.when [filter is not part of the guard language]`},
 		{"data.note.matches('x')", `C18 states.check.transitions.plan.choose.1.when [matches is not part of the guard language]`},
 		{"int(data.note) == 1", `C18 states.check.transitions.plan.choose.1.when [int is not part of the guard language]`},
 		{"timestamp('2026-01-01T00:00:00Z') < data.inspect_on", `C18 states.check.transitions.plan.choose.1.when [timestamp is not part of the guard language]`},

@@ -92,7 +92,7 @@ C04 version [version] [a whole number of at least 1]`},
 		{
 			"a type that does not exist",
 			func(d *Definition) { d.Data[1].Type = "number" },
-			`C04 data.floors.type [number] [boolean, date, decimal, district, enum, instant, integer, money, personal_number, string]`,
+			`C04 data.floors.type [number] [boolean, date, decimal, district, enum, instant, integer, list, money, personal_number, string]`,
 		},
 		{"a value twice", func(d *Definition) { d.Data[2].Values = []string{"grant", "refuse", "grant"} }, `C10 data.proposal.values.3`},
 		{"a loop policy without words", func(d *Definition) { d.LoopPolicy.Refuse = i18n.Text{} }, `C30 loop_policy`},

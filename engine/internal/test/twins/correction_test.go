@@ -124,9 +124,9 @@ func (w *world) takeToSigner(number string) {
 			child := w.show(requests[name])
 			floors, _ := strconv.Atoi(child.Values.Text("floors"))
 			switch {
-			case name == "survey" && floors > 3:
+			case child.Procedure == "survey" && floors > 3:
 				w.do(&child.Case, "report", input{"amount": floors * 10})
-			case name == "survey":
+			case child.Procedure == "survey":
 				w.do(&child.Case, "report", nil)
 			case name == "at_registry":
 				w.do(&child.Case, child.State, nil)

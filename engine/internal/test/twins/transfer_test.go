@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -119,7 +120,8 @@ func refilingLaw(r *rapid.T, isPlanted bool) string {
 	maps.Copy(want, before.only("word"))
 	application.Follows = first
 	got := w.factsOf(w.open(east, application)).only("value", "word")
-	if before["value tax"] != "" || before["value floors"] != got["value floors"] { // a later step has changed the fee
+	hasLevy := slices.ContainsFunc(slices.Collect(maps.Keys(before)), func(key string) bool { return strings.HasSuffix(key, ".levy") })
+	if hasLevy || before["value tax"] != "" || before["value floors"] != got["value floors"] { // a later step has changed the fee
 		return differences(want.only("value is_", "word"), got.only("value is_", "word"))
 	}
 	return differences(want, got)
