@@ -68,7 +68,10 @@ func reliesOn(state *procedure.State, trans *procedure.Transition, ch *casefile.
 //   - An opinion or the request for an item is not sent if it would only repeat the previous one; see hasSameQuestion.
 func (d *decider) asks(ch *procedure.Child, choice unitChoice) (bool, error) {
 	if d.c.Objection(ch.Name) != nil {
-		return true, nil
+		// The case may be going back only to wait for the request that the engine has just sent about this item.
+		current := casefile.CurrentAmong(d.c.Children, ch.Name)
+		isJustSent := choice.isRepeatedWait && ch.Item > 0 && current != nil && current.IsAskedWithoutTransition
+		return !isJustSent || !current.Open(), nil
 	}
 	if (ch.IsOpinion() || ch.Item > 0) && d.hasSameQuestion(ch, choice) {
 		return false, nil
