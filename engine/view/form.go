@@ -10,8 +10,8 @@ import (
 )
 
 // Form lists the inputs of a command, in the order in which a user interface should ask for them. The caller puts each
-// value into the command's Input, with the field's Name as the key. In JSON, a form is encoded as a flat JSON Schema of
-// that input.
+// value into the command's Input, with the field's Name as the key. In JSON, a form is encoded as a JSON Schema of that
+// input.
 type Form []FormField
 
 // Values of [FormField.Type]. They are the type names of JSON Schema.
@@ -20,7 +20,7 @@ const (
 	TypeInteger = "integer"
 	TypeNumber  = "number"
 	TypeBoolean = "boolean"
-	TypeArray   = "array" // the elements are always strings
+	TypeArray   = "array" // the elements are strings, unless FormField.Columns describes them
 )
 
 // Values of [FormField.Format]. They are the format names of JSON Schema.
@@ -50,6 +50,14 @@ type FormField struct {
 	Pattern string
 	// MaxItems is the maximum number of elements in an array.
 	MaxItems int
+	// MinItems is the minimum number of items in a list. Without it, even a required list may be empty.
+	MinItems int
+	// Columns describes an item if the field is a list. It has the columns that the caller is asked for, and a column
+	// is Required if a new item needs it. A list of single values has one column, whose Name is "".
+	Columns Form
+	// Items takes the place of Current for a list, and has the items that the case already has. A command that sends
+	// the list removes each item that it leaves out.
+	Items []FormItem
 	// Accept lists the media types that are allowed for a document's files. It is enforced for applicants, but not for
 	// officers.
 	Accept []string
@@ -93,6 +101,8 @@ type FormField struct {
 
 	// # For motcua's own pages; these fields may change in any release
 	//
+	// NextItem is the lowest number that a new item of a list can have.
+	NextItem int
 	// Extensions lists, shortest first, the amounts to offer in a transition's field for extending a time limit.
 	Extensions []ExtensionChoice
 	// IsReturned reports whether the field is a document that the officer may have corrected since the case was sent
@@ -162,6 +172,9 @@ func (f *FormField) notEmpty() FormProperty {
 // property converts f to the JSON Schema that describes the field when its form is encoded as JSON.
 func (f *FormField) property() FormProperty {
 	property := FormProperty{Key: f.Name, Title: f.Title, Description: f.Help, Type: f.Type, Format: f.Format}
+	if f.IsList() {
+		return f.listProperty(property)
+	}
 	property.Current = f.currentJSON()
 
 	isNumber := f.Type == TypeInteger || f.Type == TypeNumber
@@ -236,6 +249,10 @@ func (f *Form) UnmarshalJSON(data []byte) error {
 // fieldOf converts one property of a form's JSON Schema back to a FormField. It is the inverse of [FormField.property],
 // except that details which the schema does not contain are left zero.
 func fieldOf(property *FormProperty, isRequired bool) FormField {
+	if property.isList() {
+		return listFieldOf(property, isRequired)
+	}
+
 	value := property
 	if property.Items != nil { // an array has its choices and string limits on its elements
 		value = property.Items

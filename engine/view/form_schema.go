@@ -10,7 +10,7 @@ import (
 // The types in this file define the JSON encoding of a Form. They cover only the JSON Schema keywords that forms use.
 // Go programs do not need them, because Form implements json.Marshaler and json.Unmarshaler.
 
-// FormSchema is the JSON encoding of a form: a flat JSON Schema (draft 2020-12) that describes a command's input. It
+// FormSchema is the JSON encoding of a form: a JSON Schema (draft 2020-12) that describes a command's input. It
 // has no "$schema" keyword, because that keyword breaks the default validator of common form renderers.
 type FormSchema struct {
 	// Type is always "object".
@@ -37,7 +37,7 @@ type FormProperty struct {
 	Title string `json:"title,omitempty"`
 	// Description gives instructions for filling in the field.
 	Description string `json:"description,omitempty"`
-	// Type is "string", "integer", "number", "boolean" or "array".
+	// Type is "string", "integer", "number", "boolean" or "array". The items of a list of records have the type "object".
 	Type string `json:"type"`
 	// Format is "date" or "date-time".
 	Format string `json:"format,omitempty"`
@@ -53,9 +53,15 @@ type FormProperty struct {
 	MaxLength int `json:"maxLength,omitempty"`
 	// Pattern is a regular expression that the string must match. It is anchored at both ends.
 	Pattern string `json:"pattern,omitempty"`
-	// Items is the schema of an array's elements, which are always strings.
+	// Items is the schema of an array's elements, which have a title if the field is a list.
 	Items *FormProperty `json:"items,omitempty"`
-	// MinItems is 1 for a required array.
+	// Properties describes the columns of a record in a list, and its number "n". Leave the number out for a new item.
+	Properties FormProperties `json:"properties,omitempty"`
+	// Required lists the columns that a record must have.
+	Required []string `json:"required,omitempty"`
+	// ReadOnly is true for the number of a record.
+	ReadOnly bool `json:"readOnly,omitempty"`
+	// MinItems is the minimum number of elements.
 	MinItems int `json:"minItems,omitempty"`
 	// MaxItems is the maximum number of elements.
 	MaxItems int `json:"maxItems,omitempty"`

@@ -1,11 +1,13 @@
 package casefile
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // This file finds the requests that a case makes for the items of its lists, and tells whether an item has changed.
@@ -42,6 +44,23 @@ func (ch *Child) Declaration(m *procedure.Machine) *procedure.Child {
 		}
 	}
 	return &procedure.Child{}
+}
+
+// OfficeTitle is like [procedure.Machine.RequestTitle], but knows which role an item has chosen. If the request for an
+// item names no office, the result is the title of its list.
+func (ch *Child) OfficeTitle(m *procedure.Machine) i18n.Text {
+	if ch.Item() == 0 {
+		return m.RequestTitle(ch.Name)
+	}
+	declared := ch.Declaration(m)
+	if declared.At == "" && ch.IsFollowUp() { // it goes to whoever objected, so use the title of the first request
+		for _, state := range m.States {
+			if first := state.Child(ch.Name); first != nil && first.IsAtField {
+				declared = first
+			}
+		}
+	}
+	return m.OfficeTitle(cmp.Or(declared.At, declared.ForEach, ch.Name))
 }
 
 // DeclaredBy returns state's declaration of ch, or nil.

@@ -36,6 +36,8 @@ type Field struct {
 	// value must also be among Choices.
 	Filled bool
 
+	// Columns describes the cells of a list that the actor is asked for. The Name of each is that of its column.
+	Columns []Field
 	// Choices lists the allowed values. It is nil if the value is not chosen from a list.
 	Choices []Choice
 	// Min and Max are the inclusive bounds of a number, date, time or extension, in the same format as the value. An
@@ -674,6 +676,8 @@ func (d *env) describeValue(field *Field, declared *procedure.Field, onlyFuture 
 
 	switch {
 	case declared.Type == procedure.String: // the declared Min and Max limit the length, not the value
+	case declared.Type == procedure.List:
+		field.Columns = d.columnFields(declared, now)
 	case declared.Type == procedure.Date:
 		field.Min = d.dateBound(declared.Min, now)
 		field.Max = d.dateBound(declared.Max, now)

@@ -2,6 +2,7 @@ package decider
 
 import (
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
@@ -112,4 +113,30 @@ func (d *env) lackedColumn(to *procedure.Machine) *procedure.Field {
 		}
 	}
 	return nil
+}
+
+// columnFields returns the columns of list that a form offers to the actor. A column that a request returns is left to
+// that request, unless a new item needs it.
+func (d *env) columnFields(list *procedure.Field, now time.Time) (columns []Field) {
+	for i := range list.Columns {
+		cell := list.Cell(0, list.Columns[i].Name)
+		if !d.mayFill(cell.Name) || (cell.Optional && d.isReturnedColumn(cell.Name)) {
+			continue
+		}
+
+		column := Field{Name: list.Columns[i].Name, Need: Required}
+		if cell.Optional {
+			column.Need = Optional
+		}
+		d.describeValue(&column, cell, false, now)
+		columns = append(columns, column)
+	}
+	return columns
+}
+
+func (d *env) isReturnedColumn(name string) bool {
+	returnsIt := func(child procedure.Child) bool {
+		return slices.ContainsFunc(child.Returns, func(pair procedure.Pair) bool { return pair.To == name })
+	}
+	return slices.ContainsFunc(d.m.States, func(s *procedure.State) bool { return slices.ContainsFunc(s.Opens, returnsIt) })
 }

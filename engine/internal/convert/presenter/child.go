@@ -22,7 +22,7 @@ func (c *Case) Child(i int) view.Child {
 		ID:              child.ID,
 		Name:            child.Name,
 		Procedure:       child.Procedure,
-		Title:           c.childTitle(child.Name, child.Procedure),
+		Title:           c.childTitle(child.Name, child.Procedure) + c.aboutItem(child),
 		District:        child.District,
 		State:           OrNull(child.EndState),
 		Outcome:         view.Outcome(child.Outcome),
@@ -53,7 +53,7 @@ func (c *Case) Child(i int) view.Child {
 // AddObjection adds to doc, the description of child, who objected and when. It also adds the office's reason, if that
 // was copied to c and is in c.Private. doc.DistrictTitle must be set.
 func (c *Case) AddObjection(doc *view.Child, child *casefile.Child) {
-	office := c.answeringOffice(child, doc.DistrictTitle)
+	office := c.answeringOffice(child, doc.DistrictTitle) + c.aboutItem(child)
 	doc.Objection = c.tr("%s objected on %s, and the objection stands", office, c.dayOf(child.EndedAt))
 	doc.ObjectionReason = c.reasons()[child.EndedSeq]
 }
@@ -81,11 +81,11 @@ func (c *Case) askedOfficeClause(entry *journal.Entry) string {
 func (c *Case) answeringOffice(child *casefile.Child, district string) string {
 	switch {
 	case child.AtDesk != "": // child.Unit has only recorded the other office's answer
-		return c.Machine.RequestTitle(child.Name).In(c.Lang)
+		return child.OfficeTitle(c.Machine).In(c.Lang)
 	case child.Unit != "" && child.District == c.File.District:
 		return c.UnitTitleAt(child.Unit, child.EndedAt)
 	case child.Unit != "" && !child.IsAdvisory(): // one district may have several offices that are asked
-		return c.Machine.RequestTitle(child.Name).In(c.Lang) + " (" + cmp.Or(district, child.District) + ")"
+		return child.OfficeTitle(c.Machine).In(c.Lang) + " (" + cmp.Or(district, child.District) + ")"
 	}
 	return cmp.Or(district, child.District)
 }
@@ -175,7 +175,7 @@ func (c *Case) changedRequest(entry *journal.Entry) string {
 	var text string
 	if entry.Child.ID != "" {
 		number, _ := c.childOf(entry)
-		text = " → " + number
+		text = " → " + number + c.aboutItem(c.File.Child(entry.Child.ID))
 	}
 
 	due := entry.Request.Due

@@ -30,11 +30,13 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 	form := view.Form{}
 	for i := range fields {
 		field := c.formField(&fields[i])
-		if option.Transition != nil {
-			field.Current = c.reusableValue(&fields[i], option.Transition)
-		}
-		if fields[i].IsRemovable {
+		switch {
+		case field.IsList():
+			c.addItems(&field)
+		case fields[i].IsRemovable:
 			field.Current, _ = c.textOfFieldValue(journal.FindFieldValue(c.File.Data, field.Name))
+		case option.Transition != nil:
+			field.Current = c.reusableValue(&fields[i], option.Transition)
 		}
 		field.IsDeadline = field.Format != "" && (journal.ManagesRequest(option.Event) || c.Machine.IsDeadline(field.Name))
 		if field.Name == procedure.NeedReason {
@@ -182,6 +184,8 @@ func (c *Case) formField(asked *decider.Field) view.FormField {
 	// Only the case's data fields and similar values have a Type, so recognise the other inputs by name or kind. Any
 	// input that is not listed here stays a string.
 	switch {
+	case asked.Type == procedure.List:
+		c.describeList(&field, asked)
 	case asked.Type != "":
 		c.describeValue(&field, asked.Declared)
 	case asked.IsDocument():

@@ -37,7 +37,8 @@ func (c *Case) classifyForOpinions(doc *view.Option, transition *procedure.Trans
 func (c *Case) AddCondition(doc *view.Child, child *casefile.Child) {
 	doc.ConditionStands = c.File.SetsCondition(child)
 	if child.IsAnswer(procedure.Done) {
-		c.describeAgreement(doc, c.answeringOffice(child, doc.DistrictTitle), child.EndedAt, c.reasons()[child.EndedSeq])
+		office := c.answeringOffice(child, doc.DistrictTitle) + c.aboutItem(child)
+		c.describeAgreement(doc, office, child.EndedAt, c.reasons()[child.EndedSeq])
 	}
 }
 
@@ -79,7 +80,7 @@ func (c *Case) EarlierAnswer(parent *casefile.Case) (found *casefile.Child) {
 }
 
 // OwnAnswer returns a reminder for an office that is asked again while its objection or condition stands. earlier is the
-// child case in which the office answered, number is that case's public number, and words is its condition or "".
+// child case in which the office answered, number is that case's public number, and words is what it wrote or "".
 func (c *Case) OwnAnswer(earlier *casefile.Child, number, words string) view.Child {
 	doc := view.Child{ID: earlier.ID, Name: earlier.Name, Title: c.UnitTitle(c.File.Assignee.Unit), District: earlier.District}
 	day := c.dayOf(earlier.EndedAt)
@@ -89,7 +90,7 @@ func (c *Case) OwnAnswer(earlier *casefile.Child, number, words string) view.Chi
 		return doc
 	}
 
-	doc.ObjectionStands = true
+	doc.ObjectionStands, doc.ObjectionReason = true, words
 	doc.Objection = c.tr("This office objected on %s, in request %s. That objection still stands; agreeing now withdraws it.", day, number)
 	return doc
 }
@@ -114,12 +115,12 @@ func (c *Case) InheritedCondition(condition journal.Opinion, district string, ea
 
 func (c *Case) inheritedOpinion(opinion journal.Opinion, district string, earlier *Case) (doc view.Child, words string) {
 	doc = view.Child{
-		ID: opinion.ID, Name: opinion.Name, Title: c.Machine.RequestTitle(opinion.Name).In(c.Lang),
+		ID: opinion.ID, Name: opinion.Name, Title: c.requestOffice(casefile.AnsweredWith(opinion, procedure.Refused)),
 		District: opinion.District, DistrictTitle: district,
 	}
 	if earlier != nil {
 		child := earlier.File.Child(opinion.ID)
-		doc.Title, words = earlier.answeringOffice(child, district), earlier.reasons()[child.EndedSeq]
+		doc.Title, words = earlier.answeringOffice(child, district)+earlier.aboutItem(child), earlier.reasons()[child.EndedSeq]
 	}
 	if opinion.District != c.File.District && !strings.Contains(doc.Title, district) {
 		doc.Title += " (" + district + ")"

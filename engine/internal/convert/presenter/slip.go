@@ -104,7 +104,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 
 // isPrinted reports whether slip prints the named field, or would if a correction had not removed its value.
 func (c *Case) isPrinted(slip *view.Slip, kind view.SlipKind, field string) bool {
-	switch field {
+	switch field = procedure.FieldOf(field); field {
 	case c.ApplicantField():
 		return true
 	case procedure.Address, procedure.Phone:
@@ -244,10 +244,13 @@ func (c *Case) entered() []view.Value {
 	withOwnLine := []string{
 		c.ApplicantField(), procedure.Address, procedure.Phone, procedure.ResultBy, procedure.FeeDue, procedure.FeePaid,
 	}
-	return slices.DeleteFunc(c.fields(c.Values()), func(value view.Value) bool {
+	isInternal := func(value view.Value) bool {
 		field := c.Machine.Field(value.Name)
-		isInternal := field != nil && (field.By == procedure.ByOffice || field.Computed != "")
-		if isInternal || slices.Contains(withOwnLine, value.Name) {
+		return field != nil && (field.By == procedure.ByOffice || field.Computed != "")
+	}
+	values := MapSlice(c.fields(c.Values()), func(value view.Value) view.Value { return value.WithoutColumns(isInternal) })
+	return slices.DeleteFunc(values, func(value view.Value) bool {
+		if isInternal(value) || value.Value == "" || slices.Contains(withOwnLine, value.Name) {
 			return true
 		}
 		return journal.FindFieldValue(c.History.Entries[0].Data, value.Name) == nil

@@ -35,7 +35,7 @@ func (c *Case) TypedValues() view.Values {
 	data := c.current().Data
 	for i := range data {
 		fieldValue := &data[i]
-		if procedure.FieldOf(fieldValue.Name) != fieldValue.Name { // it is part of its list
+		if isCell(fieldValue.Name) { // it is part of its list
 			continue
 		}
 		if value := c.typed(data, fieldValue); value != nil {
@@ -100,9 +100,14 @@ func (c *Case) fields(values map[string]string) []view.Value {
 
 	typed, told := c.History.TypedPromise()
 	var list []view.Value
-	for _, fieldValue := range c.current().Data {
+	data := c.current().Data
+	for _, fieldValue := range data {
 		value, ok := values[fieldValue.Name]
-		if !ok { // not requested, or a personal value that was erased or not loaded
+		if !ok || isCell(fieldValue.Name) { // not ok if not requested, or a personal value that was erased or not loaded
+			continue
+		}
+		if fieldValue.Value.Type == procedure.List {
+			list = append(list, c.listValue(data, &fieldValue))
 			continue
 		}
 
@@ -132,11 +137,15 @@ func (c *Case) fields(values map[string]string) []view.Value {
 func (c *Case) ListedValues() []view.ListedValue {
 	applicantField := c.ApplicantField()
 	data := c.current().Data
-	list := make([]view.ListedValue, len(data))
+	list := []view.ListedValue{}
 	for i := range data {
 		fieldValue := &data[i]
+		if isCell(fieldValue.Name) { // it is part of its list
+			continue
+		}
+
 		text, isKnown := c.textOfFieldValue(fieldValue)
-		list[i] = view.ListedValue{
+		value := view.ListedValue{
 			Name:        fieldValue.Name,
 			Title:       c.fieldTitle(fieldValue.Name),
 			IsApplicant: fieldValue.Name == applicantField,
@@ -144,10 +153,13 @@ func (c *Case) ListedValues() []view.ListedValue {
 			IsHidden:    !isKnown && !c.IsReadable,
 			IsErased:    !isKnown && c.IsReadable,
 		}
-		if isKnown {
-			list[i].Text = c.written(fieldValue.Name, text)
-			list[i].Type, list[i].Value = c.typeOfValue(fieldValue.Name), text
+		if fieldValue.Value.Type == procedure.List {
+			value.Type, value.Text = procedure.List, c.listValue(data, fieldValue).Value
+		} else if isKnown {
+			value.Text = c.written(fieldValue.Name, text)
+			value.Type, value.Value = c.typeOfValue(fieldValue.Name), text
 		}
+		list = append(list, value)
 	}
 	return list
 }

@@ -72,7 +72,7 @@ func DiagnosticKey(field, text string) string {
 // A field that is entered when the case is opened does not count. It states a fact, such as where a plot of land lies,
 // and so may name the case's own district.
 func choosesWhomToAsk(m *procedure.Machine, field string) bool {
-	if procedure.HasNeed(m.Open.Needs, field) {
+	if procedure.HasNeed(m.Open.Needs, procedure.FieldOf(field)) {
 		return false
 	}
 
@@ -127,11 +127,17 @@ func (svc *Service) relationOf(ctx context.Context, own, other string) (relation
 func (svc *Service) AddDistrictChoices(
 	ctx context.Context, own string, machine *procedure.Machine, lang i18n.Lang, options []view.Option,
 ) error {
-	var fields []*view.FormField
+	fields := map[*view.FormField]string{} // with the names by which the procedure's rules know them
 	for _, option := range options {
 		for i := range option.Form {
-			if option.Form[i].ValueType == procedure.District {
-				fields = append(fields, &option.Form[i])
+			field := &option.Form[i]
+			if field.ValueType == procedure.District {
+				fields[field] = field.Name
+			}
+			for j, column := range field.Columns {
+				if column.ValueType == procedure.District {
+					fields[&field.Columns[j]] = procedure.Cell{List: field.Name, Column: column.Name}.String()
+				}
 			}
 		}
 	}
@@ -150,9 +156,9 @@ func (svc *Service) AddDistrictChoices(
 	choices = append(choices, view.Choice{Value: procedure.OtherDistrict, Title: i18n.T("Somewhere else").In(lang)})
 
 	isOwn := func(choice view.Choice) bool { return choice.Value == lineage }
-	for _, field := range fields {
+	for field, name := range fields {
 		field.Choices = choices
-		if choosesWhomToAsk(machine, field.Name) {
+		if choosesWhomToAsk(machine, name) {
 			field.Choices = slices.DeleteFunc(slices.Clone(choices), isOwn)
 		}
 	}

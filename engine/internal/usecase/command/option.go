@@ -43,7 +43,8 @@ func Options(ctx context.Context, scope snapshot.Scope, ref string, cmd Command)
 
 	// Officers can ask for extra documents that the procedure does not list. The forms need their descriptions as
 	// labels, and those are stored as personal values. A form also shows the values that it asks for again.
-	if subject.File.ExtraDocuments > 0 || asksForKnownPersonalValue(subject, cmd.Event) {
+	if subject.File.ExtraDocuments > 0 || asksForKnownPersonalValue(subject, cmd.Event) ||
+		(cmd.Event == "" && asksForPersonalCell(subject)) {
 		if err := exec.Read.AddPrivate(ctx, subject); err != nil {
 			return doc, err
 		}
@@ -87,6 +88,17 @@ func asksForKnownPersonalValue(subject *presenter.Case, event string) bool {
 	isAskedValue := func(v journal.FieldValue) bool { return !v.Commitment.IsZero() && transition.AcceptsInput(v.Name) }
 	isAskedFile := func(d journal.Document) bool { return d.Files != "" && transition.AcceptsInput(d.Name) }
 	return slices.ContainsFunc(subject.File.Data, isAskedValue) || slices.ContainsFunc(subject.File.Documents, isAskedFile)
+}
+
+// asksForPersonalCell reports whether any transition of the case's state takes a list that has a personal cell. Without
+// such cells, a user often could not tell the items apart.
+func asksForPersonalCell(subject *presenter.Case) bool {
+	return slices.ContainsFunc(subject.File.Data, func(v journal.FieldValue) bool {
+		list := procedure.FieldOf(v.Name)
+		takesList := func(t *procedure.Transition) bool { return t.AcceptsInput(list) }
+		return list != v.Name && !v.Commitment.IsZero() &&
+			slices.ContainsFunc(subject.Machine.State(subject.File.State).Transitions, takesList)
+	})
 }
 
 // OpeningOptions returns the form for opening a case, with any reason why the opening would be refused and a preview of

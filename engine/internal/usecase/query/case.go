@@ -70,6 +70,7 @@ func (c reader) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDet
 	described.EarlierCases = c.readChain(ctx, described.File)
 	described.Places = c.placeTitles(ctx, described)
 	doc = described.Detail()
+	doc.Subject = cmp.Or(doc.Subject, c.itemOf(ctx, described))
 
 	described.Derive(presenter.PartActions, func() { doc.Next, err = command.NextTransitions(ctx, c.Call, described) })
 	if err != nil {

@@ -85,7 +85,8 @@ func (c reader) answerOfEarlierRound(ctx context.Context, described *presenter.C
 	}
 
 	var words string
-	if answer.Outcome == procedure.Done && described.IsReadable {
+	// A follow-up has no question and no documents, so the office's own words are all that it can go by.
+	if (answer.Outcome == procedure.Done || procedure.IsFollowUp(described.File.Procedure)) && described.IsReadable {
 		agreed, err := c.Read.Case(ctx, record.CaseKey(answer.District, answer.ID))
 		if err != nil {
 			return nil, err

@@ -81,6 +81,29 @@ func (c reader) question(ctx context.Context, request *presenter.Case) (text str
 	return string(reason), i18n.Text{}, nil
 }
 
+// itemOf says which item of its parent's list request is about; see [presenter.Case.RequestItem]. It returns "" if there
+// is none, or if the parent cannot be read. Another district is told only what the procedure sends, and so is an office
+// that a confidential case has asked.
+func (c reader) itemOf(ctx context.Context, request *presenter.Case) string {
+	ref := request.File.Parent
+	if ref.Case == "" || !c.Answers(ctx, ref.District) {
+		return ""
+	}
+	loaded, err := c.LoadCase(ctx, record.CaseKey(ref.District, ref.Case))
+	if err != nil { // the request must stay readable
+		return ""
+	}
+	child := loaded.Child(request.File.ID)
+	if child == nil || child.Item() == 0 {
+		return ""
+	}
+
+	parent := presenter.Case{
+		District: request.District, File: loaded.Case, Machine: loaded.Machine, Labels: presenter.NewLabels(loaded.Machine),
+	}
+	return parent.RequestItem(child, ref.District != request.File.District || loaded.Machine.Confidential)
+}
+
 // putsQuestion reports whether a journal entry that requests another office's opinion includes a question to show to
 // that office. The officer writes the question in the entry's Reason.
 func putsQuestion(entry *journal.Entry) bool {
