@@ -3,6 +3,7 @@ package render
 import (
 	"strings"
 
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -98,6 +99,15 @@ func (p *Printer) formFieldRow(field view.FormField) []string {
 // "a date, such as 2026-12-24", the hint is the only element. Otherwise the result lists the input's allowed values, if
 // any.
 func (p *Printer) fieldChoices(field *view.FormField) []string {
+	if single := field.Columns.Field(""); single != nil && len(single.Choices) > 0 {
+		return p.fieldChoices(single)
+	}
+	if field.IsList() { // the cells of a new item
+		return mapSlice(field.Columns, func(column view.FormField) string {
+			cell := procedure.Cell{List: field.Name, Item: field.NextItem, Column: column.Name}
+			return cell.String() + textIf(!column.Required, "?") + " (" + column.Title + ")"
+		})
+	}
 	if howToType := field.ValueType.TypedText(); !howToType.IsZero() {
 		return []string{howToType.In(p.Lang)}
 	}

@@ -10,7 +10,7 @@ import (
 func slipText(slip view.Slip, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s", slip.Title)
-	p.Table("", 2, slip.Rows(lang)...)
+	p.writeValues("", slip.Lines(lang))
 
 	var handovers Table
 	for _, handover := range slip.Handovers {

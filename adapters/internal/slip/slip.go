@@ -64,6 +64,10 @@ func (s Sheet) Row(i int) int { return s.First + i }
 
 // Draw renders the slip as an HTML fragment, for embedding in a web page. lang is the language of that page.
 func (s Sheet) Draw(lang i18n.Lang) (template.HTML, error) {
+	if s.Slip.Source != "" { // the law prescribes the form's words
+		lang = i18n.VI
+	}
+
 	var article strings.Builder
 	if !s.OnlyFees {
 		if err := templates.Execute(&article, "slip", lang, s); err != nil {

@@ -2,6 +2,7 @@ package web
 
 import (
 	"bytes"
+	_ "embed"
 	"fmt"
 	"html/template"
 	"io"
@@ -36,6 +37,11 @@ func NewTemplates(files fs.FS, funcs template.FuncMap) Templates {
 	})}
 }
 
+// listTemplates defines "listField" and "listTable", which every set of templates can use.
+//
+//go:embed list.html
+var listTemplates string
+
 // parseTemplates parses the .html templates in a file system's root and immediate subdirectories, for rendering in the
 // given language. It panics if a file cannot be read or parsed.
 func parseTemplates(files fs.FS, funcs template.FuncMap, l i18n.Lang) *template.Template {
@@ -45,6 +51,7 @@ func parseTemplates(files fs.FS, funcs template.FuncMap, l i18n.Lang) *template.
 		"lang": func() i18n.Lang { return l },
 	}
 	all := template.New("").Funcs(words).Funcs(funcs)
+	template.Must(all.New("lists").Parse(listTemplates))
 
 	// Do not use ParseFS, because it names templates by their base name, so files in different directories could
 	// replace each other.
