@@ -32,7 +32,8 @@ document.addEventListener("keydown", (e) => {
 });
 // Focus the first field, but not in the form that approves a restored database, which a stray Enter must not send.
 // Nor in the answers to a request for an opinion, because that would scroll past the application.
-document.querySelector(":is(:is(form.do, .kind[open]) :is(input:not([type=hidden], [name=reinstate]), textarea, select), input[form=sheet], .do .act):not(.answers *)")?.focus();
+// A list says itself where the user was.
+if (!document.querySelector(".list-field [autofocus]")) document.querySelector(":is(:is(form.do, .kind[open]) :is(input:not([type=hidden], [name=reinstate]), textarea, select), input[form=sheet], .do .act):not(.answers *)")?.focus();
 for (const button of document.querySelectorAll("[data-print]")) {
   button.hidden = false;
   button.addEventListener("click", () => print());

@@ -45,9 +45,10 @@ func addApplicationValues(req *ui.Request, page *CasePage, c *view.CaseDetail) e
 	}
 
 	for _, v := range application.Fields {
+		v = v.WithoutColumns(func(cell view.Value) bool { return cell.IsPersonal })
 		isShown := slices.ContainsFunc(page.Values, func(row valueRow) bool { return row.Title == v.Title })
-		if !isShown && !v.IsPersonal {
-			page.Values = append(page.Values, valueRow{Title: v.Title, Value: v.Value})
+		if !isShown && !v.IsPersonal && v.Value != "" {
+			page.Values = append(page.Values, valueRow{Title: v.Title, Value: v.Value, Items: v.Items})
 		}
 	}
 	return nil

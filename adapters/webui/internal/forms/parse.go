@@ -15,14 +15,15 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Size limits for a submitted form. MaxTextBytes limits the text fields, which are held in memory, and MaxParts limits
-// the parts of a multipart form.
+// Size limits for a submitted form. MaxTextBytes limits the text fields, which are held in memory, and maxFormParts
+// limits the parts of a multipart form. It leaves room beyond MaxParts for a list with the most items and columns.
 //
 // The limit for the whole form is far above MaxFileBytes. A form with an oversized file can therefore still be read to
 // the end, and shown again without that file.
 const (
 	MaxTextBytes = 1 << 20
 	MaxParts     = 2000
+	maxFormParts = MaxParts + 8000
 	MaxFileBytes = 64 << 20
 	maxFormBytes = 1 << 30
 )
@@ -90,14 +91,14 @@ func Unreadable(cause error) error {
 	return ui.BadRequest(cause, "the submitted form is unreadable or too large")
 }
 
-// readParts reads a multipart form and returns its text fields, within the limits MaxParts and MaxTextBytes. It stores
+// readParts reads a multipart form and returns its text fields, within the limits maxFormParts and MaxTextBytes. It stores
 // each uploaded document as an attachment. The attachment's ID is returned as a further field, named keptPrefix + the
 // document's name.
 func readParts(req *ui.Request, parts *multipart.Reader) (url.Values, error) {
 	form := url.Values{}
 	files := url.Values{}
 	room := MaxTextBytes // the bytes left for names and values, which both stay in memory
-	for range MaxParts {
+	for range maxFormParts {
 		part, err := parts.NextPart()
 		if err == io.EOF { //nolint:errorlint // a wrapped EOF is a form that was cut off
 			// Put the new files after any that an earlier submission uploaded.
