@@ -40,6 +40,7 @@ const (
 	maxTextBytes   = 256 << 10
 	maxHeaderBytes = 16 << 10
 	maxFormParts   = 500
+	bytesPerCell   = 256       // each cell that the form's lists can have adds this much text, and one part
 	maxFormBytes   = 256 << 20 // the whole body; more than an applicant is allowed to upload
 )
 
@@ -74,8 +75,23 @@ func (a *answers) addProblem(field, text string) {
 // The name of each answer has a prefix that says how to convert it, as in "number.area". An uploaded file becomes its
 // upload id. A number is parsed as it is written in the page's language, which may use a decimal comma.
 func (a *answers) input(lang i18n.Lang) map[string]any {
+	// If the text is not a number, leave it for the engine to validate.
+	number := func(text string) string {
+		if number, ok := i18n.ParseNumber(text, lang); ok {
+			return number
+		}
+		return text
+	}
+
 	input := map[string]any{}
+	for _, cell := range web.ReadLists(a.values, input, number) {
+		input[cell] = nil
+	}
 	for name, values := range a.values {
+		if web.IsListInput(name) {
+			continue
+		}
+
 		kind, field, _ := strings.Cut(name, ".")
 		values = slices.Clone(values)
 		for i, text := range values {
@@ -83,10 +99,7 @@ func (a *answers) input(lang i18n.Lang) map[string]any {
 			case keptPrefix:
 				values[i], _, _ = strings.Cut(text, " ")
 			case numberPrefix:
-				// If the text is not a number, leave it for the engine to validate.
-				if number, ok := i18n.ParseNumber(text, lang); ok {
-					values[i] = number
-				}
+				values[i] = number(text)
 			}
 		}
 		input[field] = values
@@ -115,7 +128,7 @@ func (req *request) readAnswers(task *submission) (*answers, error) {
 	isDropped := func(text string) bool { return strings.TrimSpace(text) == "" || text == posted.Get("remove") }
 	for name, values := range posted {
 		hasPrefix := func(prefix string) bool { return strings.HasPrefix(name, prefix) }
-		if !slices.ContainsFunc([]string{valuePrefix, numberPrefix, keptPrefix}, hasPrefix) {
+		if !slices.ContainsFunc([]string{valuePrefix, numberPrefix, keptPrefix}, hasPrefix) && !web.IsListInput(name) {
 			continue
 		}
 		if rest := slices.DeleteFunc(values, isDropped); len(rest) > 0 {
@@ -124,12 +137,24 @@ func (req *request) readAnswers(task *submission) (*answers, error) {
 	}
 
 	for _, field := range task.fields {
-		doubt := i18n.AmbiguousNumber(given.values.Get(numberPrefix+field.Name), req.lang)
-		if field.Type == view.TypeNumber && !doubt.IsZero() {
-			given.addProblem(field.Name, sentence(doubt.In(req.lang)))
+		req.checkNumber(given, &field, given.values.Get(numberPrefix+field.Name))
+		if !field.IsList() {
+			continue
+		}
+		for _, row := range web.NewList(&field, given.values, req.lang).Rows {
+			for _, cell := range row.Cells {
+				req.checkNumber(given, &cell.FormField, cell.Value)
+			}
 		}
 	}
 	return given, nil
+}
+
+// checkNumber adds a problem to given if field is a decimal, and typed can be read as two different numbers.
+func (req *request) checkNumber(given *answers, field *view.FormField, typed string) {
+	if doubt := i18n.AmbiguousNumber(typed, req.lang); field.Type == view.TypeNumber && !doubt.IsZero() {
+		given.addProblem(field.Name, sentence(doubt.In(req.lang)))
+	}
 }
 
 // readParts streams the request's multipart form, and adds each input's value to the url.Values argument. An uploaded
@@ -145,8 +170,12 @@ func (req *request) readParts(task *submission, posted url.Values, given *answer
 		return err
 	}
 
-	room := int64(maxTextBytes)
-	for range maxFormParts {
+	cells := 0
+	for _, field := range task.fields {
+		cells += field.MaxItems * len(field.Columns)
+	}
+	room := int64(maxTextBytes + cells*bytesPerCell)
+	for range maxFormParts + cells {
 		// Limit the size of the part's headers, because package multipart would otherwise buffer up to 10 MB of them.
 		body.N = maxHeaderBytes
 		part, err := parts.NextPart()

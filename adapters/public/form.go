@@ -3,11 +3,14 @@ package public
 import (
 	"cmp"
 	"crypto/rand"
+	"maps"
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/calendar/timetext"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -34,6 +37,9 @@ type control struct {
 	Shown   []string // Values, formatted for display
 	Problem string
 	AddURL  string // posting here redisplays the form at this control's label, above its files
+
+	List  *web.List   // nil unless the field is a list, which has inputs of its own
+	Items []view.Item // the list's rows, formatted for display
 }
 
 // ID returns the id attribute of the control's HTML element.
@@ -59,6 +65,11 @@ func (req *request) newForm(fields view.Form, address string, given *answers) *f
 	}
 
 	for _, field := range fields {
+		if field.IsList() {
+			drawn.Controls = append(drawn.Controls, req.newListControl(drawn, &field, given))
+			continue
+		}
+
 		input := newControl(field)
 		input.AddURL = address + "#" + input.ID() + "-files"
 		input.Values = given.values[input.Input]
@@ -73,6 +84,37 @@ func (req *request) newForm(fields view.Form, address string, given *answers) *f
 		drawn.Controls = append(drawn.Controls, input)
 	}
 	return drawn
+}
+
+// newListControl returns the control for a list, and adds its error messages to drawn.
+func (req *request) newListControl(drawn *form, field *view.FormField, given *answers) control {
+	list := web.NewList(field, given.values, req.lang)
+	for _, name := range slices.Sorted(maps.Keys(given.problems)) {
+		if procedure.FieldOf(name) == field.Name {
+			drawn.Problems = append(drawn.Problems, link{given.problems[name], "#" + list.Mark(name, given.problems[name])})
+		}
+	}
+
+	input := control{FormField: *field, List: list}
+	for _, choice := range list.Boxes {
+		if list.Has(choice.Value) {
+			input.Shown = append(input.Shown, choice.Title)
+		}
+	}
+	for _, row := range list.Rows {
+		item := view.Item{N: row.N}
+		for _, cell := range row.Cells {
+			shown := view.Value{Title: cell.Title}
+			if cell.Value != "" {
+				shown.Value = req.show(&control{FormField: cell.FormField}, cell.Value)
+			}
+			item.Cells = append(item.Cells, shown)
+		}
+		if !row.IsNew || item.String() != "" { // a blank row is not sent
+			input.Items = append(input.Items, item)
+		}
+	}
+	return input
 }
 
 // newControl chooses the HTML control for a form field, such as radio buttons, a date picker or a file input. The

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -143,17 +144,30 @@ func (req *request) addProblems(given *answers, fields view.Form, err error) {
 	}
 
 	for _, bad := range refused.Fields {
-		field := fields.Field(bad.Field)
+		field := fields.Field(procedure.FieldOf(bad.Field))
 		switch {
 		case bad.Field == checkingKey: // added by req.check, not by the applicant
 		case field == nil: // for example, the field was removed after the form was shown
 			given.addProblem("", req.tr("The form has changed. Please check it and send it again."))
 		case bad.Code == casefile.Missing:
-			given.addProblem(field.Name, req.askFor(field))
+			given.addProblem(bad.Field, req.askFor(req.cellOf(field, bad.Field)))
 		default:
-			given.addProblem(field.Name, sentence(bad.Detail))
+			given.addProblem(bad.Field, sentence(bad.Detail))
 		}
 	}
+}
+
+// cellOf describes the named cell of the list field, with a title that names its item. It returns field itself if name
+// is no such cell.
+func (req *request) cellOf(field *view.FormField, name string) *view.FormField {
+	cell, isCell := procedure.ParseCell(name)
+	column := field.Columns.Field(cell.Column)
+	if !isCell || column == nil {
+		return field
+	}
+	column = new(*column)
+	column.Title = req.tr("%s: %s", req.tr("%s, no. %d", field.Title, cell.Item), column.Title)
+	return column
 }
 
 // askFor returns the error message for a required form field that the applicant has left empty.
