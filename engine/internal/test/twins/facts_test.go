@@ -29,6 +29,12 @@ func factsIn(c *view.CaseDetail) facts {
 	for field := range c.Values {
 		f["value "+field] = c.Values.Text(field)
 	}
+	delete(f, "value rooms")
+	for _, room := range c.Values.Records("rooms") {
+		for column := range room {
+			f["value rooms."+room.Text("n")+"."+column] = room.Text(column)
+		}
+	}
 
 	for _, timer := range slices.Concat(c.Timers, []view.Timer{{Name: "step", Deadline: c.Step}}) {
 		if timer.Running && timer.Name != "visit" {
@@ -110,7 +116,7 @@ func (w *world) onSameRoute(a, b string) func() bool {
 
 // settledDues returns the keys of the due dates of c that nothing may move any more. A missed limit stays missed, and an
 // applicant's wait is never shortened (reference/corrections.md, rollout.md). A later turn of a limit in clock hours has
-// the working time that the first visit had (timers.md).
+// the working time that the first visit had (reference/due-dates.md).
 func (w *world) settledDues(c *view.CaseDetail) (keys []string) {
 	hasPassed := func(due *time.Time) bool { return due != nil && due.Before(w.now) }
 	for _, timer := range c.Timers {

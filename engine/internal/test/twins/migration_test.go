@@ -22,7 +22,7 @@ import (
 // The intended differences are in rollout.md:
 //
 //   - The due dates in [world.settledDues] stay, and those in [chosenDues] may differ.
-//   - Whether a late claim began a new turn was decided by the old limit (timers.md).
+//   - Whether a late claim began a new turn was decided by the old limit (reference/due-dates.md).
 //   - A route that was taken is not chosen again. If the versions have led to different routes, only the values are
 //     compared.
 //   - A request that was sent keeps its due date, on which silence ends it. It stays even if version 2 would not have
