@@ -81,7 +81,8 @@ func (d *decider) hasListChangedInSight(request *casefile.Child, list *procedure
 		if value := journal.FindFieldValue(request.Seen.Data, list.Name); value != nil {
 			seen = value.Value.Items()
 		}
-		if numbers = d.facts.Value(list.Name).Items().Numbers; !slices.Equal(numbers, seen.Numbers) {
+		numbers = d.facts.Value(list.Name).Items().Numbers
+		if !slices.Equal(numbers, seen.Numbers) {
 			return true
 		}
 	}

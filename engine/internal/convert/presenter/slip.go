@@ -104,7 +104,8 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 
 // isPrinted reports whether slip prints the named field, or would if a correction had not removed its value.
 func (c *Case) isPrinted(slip *view.Slip, kind view.SlipKind, field string) bool {
-	switch field = procedure.FieldOf(field); field {
+	field = procedure.FieldOf(field) // a cell is printed with its list
+	switch field {
 	case c.ApplicantField():
 		return true
 	case procedure.Address, procedure.Phone:

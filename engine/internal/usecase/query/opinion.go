@@ -89,10 +89,12 @@ func (c reader) itemOf(ctx context.Context, request *presenter.Case) string {
 	if ref.Case == "" || !c.Answers(ctx, ref.District) {
 		return ""
 	}
-	loaded, err := c.LoadCase(ctx, record.CaseKey(ref.District, ref.Case))
+	// Do not bring the parent up to date, which would cost a list a read for each row. What was asked does not change.
+	read, err := c.Node.Cases.ReadCase(ctx, record.CaseKey(ref.District, ref.Case))
 	if err != nil { // the request must stay readable
 		return ""
 	}
+	loaded := read.Stored()
 	child := loaded.Child(request.File.ID)
 	if child == nil || child.Item() == 0 {
 		return ""
