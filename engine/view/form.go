@@ -20,7 +20,7 @@ const (
 	TypeInteger = "integer"
 	TypeNumber  = "number"
 	TypeBoolean = "boolean"
-	TypeArray   = "array" // the elements are strings, unless FormField.Columns describes them
+	TypeArray   = "array" // the elements are strings, or the items of a list
 )
 
 // Values of [FormField.Format]. They are the format names of JSON Schema.

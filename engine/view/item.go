@@ -5,6 +5,17 @@ import (
 	"strings"
 )
 
+// Table is a list, formatted for display.
+type Table struct {
+	// Items holds the rows, in the order of their numbers. It is never empty.
+	Items []Item `json:"items"`
+}
+
+// Items returns the items in v.Table, or nil if there is no table.
+//
+// Items serves motcua's own pages, and may change in any release.
+func (v Value) Items() []Item { return deref(v.Table).Items }
+
 // Item is one item of a list, formatted for display.
 type Item struct {
 	// N is the item's number, by which requests and the history refer to it.
@@ -33,18 +44,19 @@ func (item Item) String() string {
 }
 
 // WithoutColumns returns a copy of the list v without the columns that have no value, and without those for whose first
-// cell drop returns true. The copy's Value is "" if no column remains. A value without Items is returned unchanged.
+// cell drop returns true. The copy's Value is "" if no column remains. A value without a Table is returned unchanged.
 //
 // WithoutColumns serves motcua's own pages, and may change in any release.
 func (v Value) WithoutColumns(drop func(cell Value) bool) Value {
-	if len(v.Items) == 0 {
+	items := v.Items()
+	if len(items) == 0 {
 		return v
 	}
 
 	kept := Value{Name: v.Name, Title: v.Title}
 	var columns []int
-	for i, cell := range v.Items[0].Cells {
-		if !drop(cell) && slices.ContainsFunc(v.Items, func(item Item) bool { return item.Cells[i].Value != "" }) {
+	for i, cell := range items[0].Cells {
+		if !drop(cell) && slices.ContainsFunc(items, func(item Item) bool { return item.Cells[i].Value != "" }) {
 			columns = append(columns, i)
 			kept.IsPersonal = kept.IsPersonal || cell.IsPersonal
 		}
@@ -53,9 +65,9 @@ func (v Value) WithoutColumns(drop func(cell Value) bool) Value {
 		return kept
 	}
 
-	for _, item := range v.Items {
-		kept.Items = append(kept.Items, Item{item.N, mapSlice(columns, func(i int) Value { return item.Cells[i] })})
-	}
-	kept.Value = joinMapped(kept.Items, "\n", Item.String)
+	kept.Table = &Table{mapSlice(items, func(item Item) Item {
+		return Item{item.N, mapSlice(columns, func(i int) Value { return item.Cells[i] })}
+	})}
+	kept.Value = joinMapped(kept.Table.Items, "\n", Item.String)
 	return kept
 }

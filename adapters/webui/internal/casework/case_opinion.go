@@ -48,7 +48,7 @@ func addApplicationValues(req *ui.Request, page *CasePage, c *view.CaseDetail) e
 		v = v.WithoutColumns(func(cell view.Value) bool { return cell.IsPersonal })
 		isShown := slices.ContainsFunc(page.Values, func(row valueRow) bool { return row.Title == v.Title })
 		if !isShown && !v.IsPersonal && v.Value != "" {
-			page.Values = append(page.Values, valueRow{Title: v.Title, Value: v.Value, Items: v.Items})
+			page.Values = append(page.Values, valueRow{Title: v.Title, Value: v.Value, Items: v.Items()})
 		}
 	}
 	return nil

@@ -132,14 +132,14 @@ func (c *Case) item(list *procedure.Field, n int, data []journal.FieldValue, tex
 func (c *Case) listValue(data []journal.FieldValue, stored *journal.FieldValue) view.Value {
 	shown := view.Value{Name: stored.Name, Title: c.fieldTitle(stored.Name)}
 	list, numbers := cmp.Or(c.Machine.Field(stored.Name), &procedure.Field{}), stored.Value.Items().Numbers
-	shown.Items = MapSlice(numbers, func(n int) view.Item { return c.item(list, n, data, c.knownText) })
+	shown.Table = &view.Table{Items: MapSlice(numbers, func(n int) view.Item { return c.item(list, n, data, c.knownText) })}
 	shown = shown.WithoutColumns(func(view.Value) bool { return false })
 
 	switch {
 	case shown.Value == "":
-		shown.Value, shown.Items = c.tr("%d {item|items}", len(numbers)), nil
+		shown.Value, shown.Table = c.tr("%d {item|items}", len(numbers)), nil
 	case list.IsSet():
-		shown.Value, shown.Items = joinMapped(shown.Items, ", ", view.Item.String), nil
+		shown.Value, shown.Table = joinMapped(shown.Table.Items, ", ", view.Item.String), nil
 	}
 	return shown
 }
