@@ -33,7 +33,7 @@ func MisdirectedRequests(
 				}
 
 				warning := i18n.T("the request “%[1]s” of the procedure “%[2]s” is meant for the unit “%[3]s”, but would go to “%[4]s”, because its first step needs the role “%[5]s”; give that role to “%[3]s” and one of its officers, or correct the key at",
-					child.Name, parent.Name, asked, actual, role)
+					child.Key(), parent.Name, asked, actual, role)
 				if !slices.ContainsFunc(warnings, warning.Equal) {
 					warnings = append(warnings, warning)
 				}

@@ -370,9 +370,12 @@ func fieldKeys(f *procedure.Field, name string) mapping {
 }
 
 // columns reads the key "of" of a list, which declares either one value or a map of columns. The key "type" tells them
-// apart, unless its value is a map and so declares a column of that name.
+// apart, even if misspelt, unless its value is a map and so declares a column of that name.
 func (r *reader) columns(n *node, path string) (columns []procedure.Field) {
-	if slices.ContainsFunc(n.pairs, func(p pair) bool { return p.key.text == "type" && p.value.kind != mapNode }) {
+	isType := func(p pair) bool {
+		return p.value.kind != mapNode && (p.key.text == "type" || nearest(p.key.text, []string{"type"}) != "")
+	}
+	if slices.ContainsFunc(n.pairs, isType) {
 		var value procedure.Field
 		fieldKeys(&value, "").decode(r, n, path)
 		return []procedure.Field{value}

@@ -98,6 +98,9 @@ type TableItem struct {
 	LacksPersonal, IsNotPersonal bool
 }
 
+// IsList reports whether item is a list. [Table.File] ignores changes to its Type and IsPersonal.
+func (item TableItem) IsList() bool { return item.Type == string(procedure.List) }
+
 // ReadTable converts b, a short-form procedure file, into a [Table] for editing. The table shows texts in lang.
 // ReadTable returns nil if a table cannot represent the file: the YAML has errors, the file is not in the short form, a
 // key has no value, or a section has an unexpected structure.

@@ -524,7 +524,8 @@ func putItem(section *node, item TableItem, isField bool, lang i18n.Lang) {
 		putWording(entry, "title", item.Title, lang)
 	}
 
-	if !isField {
+	// The table has no cells for a list's columns, on which its type and its personal data depend.
+	if !isField || entry.get("type").String() == string(procedure.List) {
 		return
 	}
 
