@@ -390,6 +390,8 @@ func (s *mapSubject) stepNote(step procedure.Step) string {
 		return s.tr("Waits for another office")
 	case step.Name == s.proc.Definition.Decides:
 		return s.tr("This step decides the case")
+	case slices.ContainsFunc(step.Opens, func(child procedure.Child) bool { return child.ForEach != "" }):
+		return s.tr("May send a request for each item")
 	case len(step.Opens) > 0: // child cases, such as requests for opinions; "may" because each can have a condition
 		return s.tr("May send a request to %d {office|offices}", len(step.Opens))
 	}

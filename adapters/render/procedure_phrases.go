@@ -34,6 +34,9 @@ func newProcedurePhrases(lang i18n.Lang, procedures ...view.Procedure) *procedur
 		}
 		for _, field := range proc.Data {
 			w.inputs = append(w.inputs, field.Named)
+			for _, column := range field.Of {
+				w.inputs = append(w.inputs, view.Named{Name: field.Name + "." + column.Name, Title: column.Title})
+			}
 		}
 		for _, timer := range proc.Timers {
 			w.timers = append(w.timers, timer.Named)
@@ -56,6 +59,19 @@ func (w *procedurePhrases) role(role string) string { return w.title(w.roles, ro
 // by naming either a role or a data field.
 func (w *procedurePhrases) office(at string) string {
 	return w.title(slices.Concat(w.roles, w.inputs), at)
+}
+
+// itemWord is how a [view.ChildDefinition] with ForEach refers to its item.
+const itemWord = "item"
+
+// officeOf returns the title of the office that gets child. If an item chooses the office, the result is the title of
+// its list or column.
+func (w *procedurePhrases) officeOf(child view.ChildDefinition) string {
+	column, isOfItem := procedure.Pair{From: itemWord, To: child.ForEach}.Rename(child.At)
+	if isOfItem && child.ForEach != "" {
+		return w.title(w.inputs, column)
+	}
+	return w.office(child.At)
 }
 
 // stepOwner returns the display title of a role that does a step at another office. If the procedure declares no title

@@ -4,7 +4,7 @@
 // The parts of a procedure are drawn as follows:
 //
 //   - A role is a lane.
-//   - A state that is not final is a user task.
+//   - A state that is not final is a user task. It is multi-instance if it waits for a request for each item of a list.
 //   - A choice between transitions is an exclusive gateway.
 //   - A transition that happens after some time is a boundary timer event.
 //
@@ -45,6 +45,8 @@ type column struct {
 	exits  []exit
 	timers []timer
 	notes  []string
+
+	isPerItem bool // whether the state waits for one request for each item of a list
 }
 
 // drawing holds the state of one call to [Draw]. Transitions that the procedure declares once for many states, such as
@@ -147,13 +149,17 @@ func (g *drawing) tr(msg i18n.Msg, args ...any) string {
 // event, or a line in the task's documentation.
 func (g *drawing) columnOf(s *procedure.State) *column {
 	c := &column{state: s, notes: []string{s.Duty.In(g.lang), g.tr("Limit: %s", s.Within.Text())}}
-	for _, child := range s.Opens {
+	for _, child := range s.WrittenOpens() {
 		note := g.tr("Opens a child case: %s", child.Procedure)
 		if child.IsOpinion() { // the child's procedure has a generated name, which would tell the reader nothing
 			note = g.tr("Asks for the opinion of “%s” within %s", g.m.OfficeTitle(child.At), child.Within.Text())
 		}
 		if child.IsSteps() { // the child case only asks another office to do this step
 			note = g.tr("At the office “%s”", s.Agency)
+		}
+		if child.ForEach != "" {
+			note = i18n.Capitalise(child.Describe(g.m).In(g.lang))
+			c.isPerItem = s.WaitsFor == procedure.WaitsForChild
 		}
 		c.notes = append(c.notes, note)
 	}
@@ -278,6 +284,9 @@ func (n *node) write(out *xmlLines) {
 	}
 	if isTimer {
 		out.line(`      <timerEventDefinition/>`)
+	}
+	if n.isMultiInstance {
+		out.line(`      <multiInstanceLoopCharacteristics/>`)
 	}
 	out.line(`    </%s>`, n.kind)
 }

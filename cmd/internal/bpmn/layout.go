@@ -53,6 +53,7 @@ type node struct {
 	lane               *lane
 	on                 *node // for a boundary timer event, the task to which it is attached
 	incoming, outgoing []string
+	isMultiInstance    bool
 	box
 	label box
 }
@@ -162,6 +163,7 @@ func (g *drawing) addMainNode(c *column) *node {
 	task := g.addNode(c, "userTask", c.state.Title.In(g.lang), box{g.width, level - taskHeight/2, width, taskHeight})
 	task.id = "state_" + c.state.Name
 	task.notes = c.notes
+	task.isMultiInstance = c.isPerItem
 	return task
 }
 

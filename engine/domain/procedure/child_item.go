@@ -1,6 +1,7 @@
 package procedure
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -86,6 +87,28 @@ func (c *Child) AsWritten(name string) string {
 		return strings.TrimSuffix(itemWord+"."+cell.Column, ".")
 	}
 	return name
+}
+
+// WrittenOpens returns s.Opens with one element for each key in the procedure's file. If the item of a "for_each"
+// chooses the role, the child that asks the first role stands for all.
+func (s *State) WrittenOpens() []Child {
+	return slices.CompactFunc(slices.Clone(s.Opens), func(a, b Child) bool { return a.Key() == b.Key() })
+}
+
+// Describe returns in words what c, an element of [State.WrittenOpens] in m, asks for. It leaves out c.When.
+func (c *Child) Describe(m *Machine) i18n.Text {
+	text := i18n.T("child %s: %s", c.Key(), c.Procedure)
+	switch {
+	case !c.IsOpinion(): // an opinion's procedure has a generated name, which would tell the reader nothing
+	case c.AsWritten(c.AtColumn) == itemWord:
+		return i18n.T("asks each of “%s” for an opinion within %s", m.Field(c.ForEach).Title, c.Within.Text())
+	default:
+		text = i18n.T("asks %s for an opinion within %s", m.OfficeTitle(cmp.Or(c.AtColumn, c.At)), c.Within.Text())
+	}
+	if c.ForEach != "" {
+		return i18n.T("%s, for each item of “%s”", text, m.Field(c.ForEach).Title)
+	}
+	return text
 }
 
 // Key returns the name that c has under "opens" in the procedure's file.

@@ -29,17 +29,12 @@ func (s *State) label(m *Machine, lang i18n.Lang) []string {
 		lines = append(lines, waitLabels[s.WaitsFor].In(lang))
 	}
 
-	for _, child := range s.Opens {
+	for _, child := range s.WrittenOpens() {
 		if child.IsSteps() { // the lines above already give its office and its limit
 			continue
 		}
 
-		line := i18n.T("child %s: %s", child.Name, child.Procedure).In(lang)
-		// This child case only asks another office for an opinion. The name of its procedure is generated, so show the
-		// office and the time limit instead.
-		if child.IsOpinion() {
-			line = i18n.T("asks %s for an opinion within %s", m.OfficeTitle(child.At), child.Within.Text()).In(lang)
-		}
+		line := child.Describe(m).In(lang)
 		if child.When != nil {
 			line += " [" + child.When.Text().In(lang) + "]"
 		}

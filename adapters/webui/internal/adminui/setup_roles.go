@@ -87,7 +87,7 @@ func staffNeededFor(definition *procedure.Definition, role string) (needsPerson,
 			needsTwo = needsTwo || slices.ContainsFunc(state.Transitions, excludesSomebody)
 		}
 		receives = receives || state.At == role
-		for _, child := range state.Opens {
+		for _, child := range definition.Opens(&state) {
 			if child.At == role {
 				receives = true
 				// a request for an opinion, which an officer in this role must give
