@@ -218,8 +218,9 @@ func (c *City) fillCommand(cmd *engine.Command, at site, trans *procedure.Transi
 		cmd.Input[engine.KeyUnit] = c.pick(units)
 	}
 	for _, child := range next.Opens {
-		// child.At is the role that handles the child case. Pick a unit if several have that role.
-		if units := at.unitsOf(child.At); len(units) > 1 {
+		// child.At is the role that handles the child case. Pick a unit if several have that role. The request for an
+		// item has no name yet.
+		if units := at.unitsOf(child.At); len(units) > 1 && child.ForEach == "" {
 			cmd.Input[engine.UnitKey(child.Name)] = c.pick(units)
 		}
 	}
@@ -242,6 +243,8 @@ func (c *City) addInput(cmd *engine.Command, at site, name string) {
 		}
 	case name == procedure.NeedReason:
 		cmd.Input[name] = c.pick(reasons).In(c.Lang)
+	case f != nil && f.Type == procedure.List:
+		cmd.Input[name] = c.randomItems(f, at.district)
 	case f != nil && f.Computed == "":
 		cmd.Input[name] = c.randomValue(f, at.district)
 	case at.Document(name) != nil:
