@@ -109,6 +109,12 @@ func FieldOf(name string) string {
 	return name
 }
 
+// IsWithin reports whether name is whole, or is a cell of the list or item that whole names.
+func IsWithin(name, whole string) bool {
+	_, isWithin := Pair{From: whole}.Rename(name)
+	return isWithin
+}
+
 // ColumnOf returns the name by which rules refer to the column of a cell. For example, "premises.2.area" gives
 // "premises.0.area". It returns any other name unchanged.
 func ColumnOf(name string) string { return cellIn(name, 0) }

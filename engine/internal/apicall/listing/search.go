@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/apicall/lookup"
 	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
@@ -370,7 +371,7 @@ func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
 	//   - the case was not found through the index (needsTextCheck); or
 	//   - the text is a case number with an office's code. The index ignores the code, so it may have found another
 	//     office's case.
-	hasSearchableField := slices.ContainsFunc(m.Fields, record.IsSearchable)
+	hasSearchableField := slices.ContainsFunc(procedure.WithColumns(m.Fields), record.IsSearchable)
 	mayBeStale := hasSearchableField || len(file.Former) > 0
 	if !item.needsTextCheck && !mayBeStale && b.office == "" {
 		return true, nil
@@ -391,13 +392,18 @@ func (b *builder) matchesValues(item *Item) bool {
 	return true
 }
 
-// hasSearchableValue reports whether the named field of c currently has the given value. It returns false if the
-// procedure does not declare the field searchable.
+// hasSearchableValue reports whether the named field of c, or a cell in the named column, currently has the given value.
+// It returns false if the procedure does not declare the field searchable.
 func hasSearchableValue(c *presenter.Case, name, value string) bool {
-	if field := c.Machine.Field(name); field == nil || !field.Search {
-		return false
-	}
-	return slices.ContainsFunc(c.File.Data, func(fieldValue journal.FieldValue) bool {
-		return fieldValue.Name == name && norm.NFC.String(fieldValue.Input().Text) == norm.NFC.String(value)
+	return isDeclaredSearchable(c.Machine, name) && slices.ContainsFunc(c.File.Data, func(field journal.FieldValue) bool {
+		isNamed := field.Value.Type != procedure.List && record.FilterName(field.Name) == name
+		return isNamed && norm.NFC.String(field.Input().Text) == norm.NFC.String(value)
+	})
+}
+
+// isDeclaredSearchable reports whether m has "search: true" on the field or column with the given [record.FilterName].
+func isDeclaredSearchable(m *procedure.Machine, name string) bool {
+	return slices.ContainsFunc(procedure.WithColumns(m.Fields), func(field procedure.Field) bool {
+		return field.Search && record.FilterName(field.Name) == name
 	})
 }

@@ -23,8 +23,9 @@ func (c *copier) noteFreeText(copied *copiedCase, entry *journal.Entry) {
 		if c.result.FreeText == nil {
 			c.result.FreeText = map[string][]string{}
 		}
-		if i, isNoted := slices.BinarySearch(c.result.FreeText[name], field.Name); !isNoted {
-			c.result.FreeText[name] = slices.Insert(c.result.FreeText[name], i, field.Name)
+		column := procedure.ShownName(procedure.ColumnOf(field.Name))
+		if i, isNoted := slices.BinarySearch(c.result.FreeText[name], column); !isNoted {
+			c.result.FreeText[name] = slices.Insert(c.result.FreeText[name], i, column)
 		}
 	}
 }

@@ -28,6 +28,10 @@ func IsSearchable(field procedure.Field) bool {
 	return field.Search || (field.Name == procedure.ResultNumber && !field.Personal)
 }
 
+// FilterName returns the name by which a list of cases is filtered on the named field or cell. A cell is found through
+// its column, such as "premises.address", or "offices" if an item is a single value.
+func FilterName(name string) string { return procedure.ShownName(procedure.ColumnOf(name)) }
+
 // FieldSearchValues returns the search index records for the given field values. It skips the fields that are not
 // searchable in procedure m; see [IsSearchable]. The Seq field of the records is left unset.
 func FieldSearchValues(m *procedure.Machine, data []journal.FieldValue) (found []store.PrivateValue) {
@@ -44,7 +48,7 @@ func FieldSearchValues(m *procedure.Machine, data []journal.FieldValue) (found [
 		if field.Search {
 			found = append(found, store.PrivateValue{
 				Name:  store.SearchPrefix + fieldExactMark + name,
-				Value: []byte(FieldSearchText(name, value)),
+				Value: []byte(FieldSearchText(FilterName(name), value)),
 			})
 		}
 		if name == procedure.ResultNumber {

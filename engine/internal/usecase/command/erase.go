@@ -156,6 +156,8 @@ func (s *submission) nothingToErase() *casefile.Refusal {
 
 // selectErased finds the stored personal values that an erase command asks to remove, and puts them in sub.erase. A
 // command can erase one field, one document, the applicant's identity, all notes and reasons, or those of one entry.
+// The name of a list or of an item stands for all its cells, even if the item has been removed.
+//
 // The reasons in [decider.ProtectedReasons] are not selected while the case is open or can be reopened.
 //
 // The result lists everything that could be erased in the case, for use in forms and error messages.
@@ -206,7 +208,7 @@ func (x executor) selectErased(
 		// erased with it. Erasing the applicant removes the applicant's id, name and telephone number.
 		isItsDescription := isExtraDocument && value.Name == record.ExtraDocumentWords(field)
 		isPartOfApplicant := field == journal.Applicant && identifiesApplicant(value.Name, nameField)
-		isSelected := value.Name == field || isItsDescription || isPartOfApplicant
+		isSelected := procedure.IsWithin(value.Name, field) || isItsDescription || isPartOfApplicant
 		// A stored value may be empty, which leaves nothing to erase.
 		if isSelected && len(value.Value) > 0 {
 			sub.erase = append(sub.erase, erasedValue(described.Machine, value))
@@ -231,6 +233,9 @@ func (s *submission) nameToErase(m *procedure.Machine, erasable namematch.Candid
 	for _, document := range m.Documents {
 		all.Add(document.Name, false, document.Title)
 	}
+	if cell := m.Field(typed); cell != nil && isCell(typed) {
+		all.Add(typed, false, cell.Title)
+	}
 
 	name, err := all.Find("", typed)
 	if unmatched, ok := errors.AsType[*errs.Error](err); ok {
@@ -239,10 +244,19 @@ func (s *submission) nameToErase(m *procedure.Machine, erasable namematch.Candid
 		}
 		return typed
 	}
-	if field := m.Field(name); field != nil && !field.Personal {
+	if field := m.Field(name); field != nil && !field.Personal && countPersonal(field.Columns) == 0 {
 		s.whyUnerasable = i18n.T("the procedure does not mark that field as personal, so its value is part of the journal and cannot be erased")
 	}
 	return name
+}
+
+func countPersonal(fields []procedure.Field) (n int) {
+	for i := range fields {
+		if fields[i].Personal {
+			n++
+		}
+	}
+	return n
 }
 
 // entryToErase returns the entry number that an erase command gives in place of the name of a value.
@@ -368,6 +382,9 @@ func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameFiel
 		document := m.Document(value.Name)
 		switch {
 		case field != nil:
+			if cell, isCell := procedure.ParseCell(value.Name); isCell {
+				offerGroups(m.Field(cell.List), cell.Item, addOnce)
+			}
 			addOnce(value.Name, field.Title)
 		case document != nil:
 			addOnce(value.Name, document.Title)
@@ -378,4 +395,13 @@ func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameFiel
 		}
 	}
 	return erasable
+}
+
+// offerGroups calls add for the names that erase several cells at once: that of list, and that of its item n if the item
+// can have more than one personal cell.
+func offerGroups(list *procedure.Field, n int, add func(name string, title i18n.Text)) {
+	add(list.Name, i18n.T("%s: all personal data", list.Title))
+	if countPersonal(list.Columns) > 1 {
+		add(procedure.Cell{List: list.Name, Item: n}.String(), i18n.T("%s: all personal data", list.ItemTitle(n)))
+	}
 }

@@ -190,11 +190,7 @@ func (c reader) addWrittenAnswer(
 // isReturnedAsPersonal reports whether child copies field into a personal field of its parent, which runs m. The parent
 // must then show only that copy, or an erasure there would have no effect.
 func isReturnedAsPersonal(m *procedure.Machine, child *casefile.Child, field string) bool {
-	state := m.State(child.State)
-	if state == nil || state.Child(child.Name) == nil {
-		return false
-	}
-	return slices.ContainsFunc(state.Child(child.Name).Returns, func(pair procedure.Pair) bool {
+	return slices.ContainsFunc(child.Declaration(m).Returns, func(pair procedure.Pair) bool {
 		return pair.From == field && m.Field(pair.To).Personal
 	})
 }
