@@ -64,10 +64,14 @@ func (c *call) findInput(text string) (at inputText, found bool) {
 	if i < 0 {
 		i = slices.IndexFunc(inputs, func(in inputText) bool { return strings.Contains(in.text, text) })
 	}
-	if i < 0 {
-		return at, false
+	if i >= 0 {
+		return inputs[i], true
 	}
-	return inputs[i], true
+
+	// The engine makes the name of a cell from a key of a record, and the caller may have made that key up.
+	cell, isCell := procedure.ParseCell(text)
+	isColumn := func(in inputText) bool { return in.text == cell.Column }
+	return inputText{place: inputPlace + "." + text, text: text}, isCell && slices.ContainsFunc(inputs, isColumn)
 }
 
 // quotedPattern matches text in curly or straight double quotes. Error messages always quote any input that they repeat.

@@ -40,7 +40,7 @@ type ListParams struct {
 	AsOfParam
 	RowParams
 	District      string   `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
-	Procedure     string   `query:"procedure" maxLength:"64" doc:"Only cases of this procedure"`
+	Procedure     string   `query:"procedure" maxLength:"256" doc:"Only cases of this procedure"`
 	State         string   `query:"state" maxLength:"64" doc:"Only cases in this state"`
 	Outcome       string   `query:"outcome" enum:"done,refused,withdrawn,lapsed,transferred,cancelled" doc:"Only cases with this outcome"`
 	Unit          string   `query:"unit" maxLength:"64" doc:"Only cases held by this unit or a unit under it"`
@@ -48,7 +48,7 @@ type ListParams struct {
 	WaitsFor      string   `query:"waits_for" enum:"applicant,agency,child,date,program" doc:"Only cases waiting for this party or event"`
 	Task          string   `query:"task" maxLength:"64" doc:"Only cases that wait for a program to do this task"`
 	TakenInBy     string   `query:"taken_in_by" maxLength:"64" doc:"Only cases that the desk of this district received for another; name your own district for all that your desk took in"`
-	Values        []string `query:"value,explode" maxItems:"8" doc:"Only cases in which a searchable field has exactly this value, as name=value; may be repeated"`
+	Values        []string `query:"value,explode" maxItems:"8" doc:"Only cases in which a searchable field has exactly this value, as name=value; may be repeated. For a list, write list.column=value, which matches any item"`
 	Open          bool     `query:"open" doc:"Only open cases"`
 	Ended         bool     `query:"ended" doc:"Only ended cases"`
 	Pending       bool     `query:"pending" doc:"Only cases that have no result yet and have not ended"`

@@ -141,12 +141,15 @@ func (e *listEdit) readArray() i18n.Text {
 		if !item.Has(procedure.ItemNumber) {
 			continue
 		}
-		n, _ := strconv.Atoi(item[procedure.ItemNumber].TextAs(procedure.Integer))
+		n, err := strconv.Atoi(item[procedure.ItemNumber].TextAs(procedure.Integer))
+		if err != nil || n > maxChosenNumber { // do not repeat the text, which may be personal
+			return i18n.T("n must be the number of an item; leave it out for a new item")
+		}
 		if slices.Contains(e.items.Numbers, n) {
 			return i18n.T("item %d is listed twice", n)
 		}
 		if !slices.Contains(unclaimed, n) && !e.isFree(n) {
-			return e.textNoItem(item.Text(procedure.ItemNumber))
+			return e.textNoItem(strconv.Itoa(n))
 		}
 		unclaimed = slices.DeleteFunc(unclaimed, func(other int) bool { return other == n })
 		e.place(n, e.cellsOf(item))
