@@ -19,7 +19,7 @@ import (
 //
 // The intended differences are in reference/corrections.md:
 //
-//   - The due dates in [world.settledDues] stay, and those in [chosenDues] may differ.
+//   - The due dates in [world.settledDues] and [missedDues] stay, and those in [chosenDues] may differ.
 //   - A route that was taken is not chosen again. If the mistake has changed the route, only the values are compared.
 //   - A correction asks for an opinion that has become necessary, so that request is due later. It recalls none.
 //     It also asks an office that stayed silent in too short a time.
@@ -59,7 +59,8 @@ func correctionLaw(r *rapid.T, isPlanted bool) string {
 	if !isOnSameRoute {
 		return differences(want.only("value is_", "value size"), got.only("value is_", "value size"))
 	}
-	intended := slices.Concat(w.settledDues(before), chosenDues(before, twin), []string{"state", "next", "word", "due request find"})
+	intended := slices.Concat(w.settledDues(before), missedDues(twin), chosenDues(before, twin))
+	intended = append(intended, "state", "next", "word", "due request find")
 	for _, child := range twin.Children {
 		isOpen := child.State == nil || openRequests(before)[child.Name] != ""
 		if isOpen && !child.Replaced && w.leavesNoTime(before, child.Due) {

@@ -130,6 +130,23 @@ func (w *world) settledDues(c *view.CaseDetail) (keys []string) {
 	return keys
 }
 
+// missedDues returns the keys of the due dates that c had missed when a value was last corrected. Those stay missed even
+// in the twin that had no mistake.
+func missedDues(c *view.CaseDetail) (keys []string) {
+	var corrected time.Time
+	for _, e := range c.History[1:] {
+		if e.Correction != nil || e.Data["is_late"] != nil {
+			corrected = e.At
+		}
+	}
+	for _, timer := range slices.Concat(c.Timers, []view.Timer{{Name: "step", Deadline: c.Step}}) {
+		if timer.Due != nil && timer.Due.Before(corrected) {
+			keys = append(keys, "due "+timer.Name)
+		}
+	}
+	return keys
+}
+
 // chosenDues returns the keys of the due dates that may differ because, in one of the twins, a later step has entered other
 // values. A limit is chosen when it starts, but a correction or a migration chooses by the values that the case has then
 // (LANGUAGE.md).
