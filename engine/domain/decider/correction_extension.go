@@ -234,8 +234,8 @@ func (d *decider) gainFrom(draft *journal.Entry, step *sla.Timer, seq int64) (mo
 	return most, nil
 }
 
-// followedExtensions returns the extensions of the case's deadlines that were granted in the current turn. It returns nil
-// if the step does not follow them, because it is a wait or was itself extended.
+// followedExtensions returns the extensions of the case's deadlines that were granted in the current turn. It returns
+// nil if the step does not follow them, because it is a wait or was itself extended.
 func (d *env) followedExtensions() []casefile.GrantedTime {
 	granted := d.c.ExtensionsOfTurn()
 	isOwn := func(g casefile.GrantedTime) bool { return g.Timer == sla.StepTimer }

@@ -25,6 +25,7 @@ import (
 //     It also asks an office that stayed silent in too short a time.
 //   - An office that does a step keeps the share of the total time with which it was asked.
 //   - An office gets one working day if the right date of its opinion leaves it no time (LANGUAGE.md).
+//   - Nobody's time in a step begins before the case was entered, even if it was received earlier.
 func TestCorrection(t *testing.T) { law(correctionLaw).check(t) }
 
 func correctionLaw(r *rapid.T, isPlanted bool) string {
@@ -70,7 +71,7 @@ func correctionLaw(r *rapid.T, isPlanted bool) string {
 	if before.State != got["state"] { // the right fee is covered, or an office must be asked
 		intended = append(intended, "due")
 	}
-	if isEnteredLate { // nobody's time in a step begins before the case was entered
+	if isEnteredLate {
 		intended = append(intended, "due step")
 	}
 	for name := range requestNames(before, twin) {

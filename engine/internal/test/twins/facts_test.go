@@ -147,9 +147,9 @@ func missedDues(c *view.CaseDetail) (keys []string) {
 	return keys
 }
 
-// chosenDues returns the keys of the due dates that may differ because, in one of the twins, a later step has entered other
-// values. A limit is chosen when it starts, but a correction or a migration chooses by the values that the case has then
-// (LANGUAGE.md).
+// chosenDues returns the keys of the due dates that may differ because, in one of the twins, a later step has entered
+// other values. A limit is chosen when it starts, but a correction or a migration chooses by the values that the case
+// has then (LANGUAGE.md).
 func chosenDues(twins ...*view.CaseDetail) (keys []string) {
 	for _, c := range twins {
 		for _, e := range c.History[1:] {

@@ -319,7 +319,9 @@ func TestApplicationThatCameInTimeStaysSoAfterATransfer(t *testing.T) {
 
 // The same day off takes a shop from the 22 working days of a late application to the usual 15, which end on 24 March.
 func TestDayOffThatMakesAnApplicationPunctualChoosesItsLimitAgain(t *testing.T) {
-	choices := generate.Choices{"formula of lateness": "10 days", "dated case": "no", "odd counting": "no", "limit of the case": "15 working days"}
+	choices := generate.Choices{
+		"formula of lateness": "10 days", "dated case": "no", "odd counting": "no", "limit of the case": "15 working days",
+	}
 	tell(t, choices, func(s *story) {
 		s.waitDays(1)
 		application := s.application()
