@@ -19,12 +19,13 @@ import (
 //
 // The intended differences are in reference/corrections.md:
 //
-//   - The due dates in [world.settledDues] stay, and those in [chosenDues] may differ.
+//   - The due dates in [world.settledDues] and [missedDues] stay, and those in [chosenDues] may differ.
 //   - A route that was taken is not chosen again. If the mistake has changed the route, only the values are compared.
 //   - A correction asks for an opinion that has become necessary, so that request is due later. It recalls none.
 //     It also asks an office that stayed silent in too short a time.
 //   - An office that does a step keeps the share of the total time with which it was asked.
 //   - An office gets one working day if the right date of its opinion leaves it no time (LANGUAGE.md).
+//   - Nobody's time in a step begins before the case was entered, even if it was received earlier.
 func TestCorrection(t *testing.T) { law(correctionLaw).check(t) }
 
 func correctionLaw(r *rapid.T, isPlanted bool) string {
@@ -59,7 +60,8 @@ func correctionLaw(r *rapid.T, isPlanted bool) string {
 	if !isOnSameRoute {
 		return differences(want.only("value is_", "value size"), got.only("value is_", "value size"))
 	}
-	intended := slices.Concat(w.settledDues(before), chosenDues(before, twin), []string{"state", "next", "word", "due request find"})
+	intended := slices.Concat(w.settledDues(before), missedDues(twin), chosenDues(before, twin))
+	intended = append(intended, "state", "next", "word", "due request find")
 	for _, child := range twin.Children {
 		isOpen := child.State == nil || openRequests(before)[child.Name] != ""
 		if isOpen && !child.Replaced && w.leavesNoTime(before, child.Due) {
@@ -69,7 +71,7 @@ func correctionLaw(r *rapid.T, isPlanted bool) string {
 	if before.State != got["state"] { // the right fee is covered, or an office must be asked
 		intended = append(intended, "due")
 	}
-	if isEnteredLate { // nobody's time in a step begins before the case was entered
+	if isEnteredLate {
 		intended = append(intended, "due step")
 	}
 	for name := range requestNames(before, twin) {
