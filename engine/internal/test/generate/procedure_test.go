@@ -23,7 +23,7 @@ type schema struct {
 // sections gives the definition in the schema of the maps under a key. With a star, they are the key's elements.
 var sections = map[string]string{
 	"legal": "legal", "loop_policy": "policy", "open": "transition",
-	"documents*": "document", "data*": "field", "timers*": "timer", "states*": "state", "everywhere*": "transition",
+	"documents*": "document", "data*": "field", "of*": "field", "timers*": "timer", "states*": "state", "everywhere*": "transition",
 	"transitions*": "transition", "opens*": "child", "choose*": "branch", "within*": "guardedLimit", "steps*": "step",
 }
 
