@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// This file finds the requests that a case makes for the items of its lists, and tells whether an item has changed.
+// This file finds the requests that a case makes for the items of its lists.
 
 // Item returns the number of the item that ch is about, or 0 if ch is not the request for an item.
 func (ch *Child) Item() int {
@@ -102,7 +102,15 @@ func valueIn(values []journal.FieldValue, name string) journal.FieldValue {
 
 // Opens iterates over the requests that state declares. For a child with "for_each", those are one for each item, and
 // one for each removed item whose objection stands.
-func (f *Facts) Opens(state *procedure.State) iter.Seq[*procedure.Child] {
+func (f *Facts) Opens(state *procedure.State) iter.Seq[*procedure.Child] { return f.opens(state, false) }
+
+// MayNeedAsking is like [Facts.Opens], but leaves out items that were evidently asked about as they are. It is quick
+// enough to call after every entry, even for a long list.
+func (f *Facts) MayNeedAsking(state *procedure.State) iter.Seq[*procedure.Child] {
+	return f.opens(state, len(f.drafted()) == 0)
+}
+
+func (f *Facts) opens(state *procedure.State, skipsAsked bool) iter.Seq[*procedure.Child] {
 	return func(yield func(*procedure.Child) bool) {
 		for i := range state.Opens {
 			declared := &state.Opens[i]
@@ -112,7 +120,7 @@ func (f *Facts) Opens(state *procedure.State) iter.Seq[*procedure.Child] {
 					return
 				}
 			case declared == state.Child(declared.Key()): // the others of this key differ only in their role
-				if !f.yieldItems(state, declared, yield) {
+				if !f.yieldItems(state, declared, skipsAsked, yield) {
 					return
 				}
 			}
@@ -120,11 +128,17 @@ func (f *Facts) Opens(state *procedure.State) iter.Seq[*procedure.Child] {
 	}
 }
 
-func (f *Facts) yieldItems(state *procedure.State, declared *procedure.Child, yield func(*procedure.Child) bool) bool {
+func (f *Facts) yieldItems(
+	state *procedure.State, declared *procedure.Child, skipsAsked bool, yield func(*procedure.Child) bool,
+) bool {
 	numbers := f.Value(declared.ForEach).Items().Numbers
+	if skipsAsked {
+		isAsked := f.Case.askedItems(declared)
+		numbers = slices.DeleteFunc(numbers, func(n int) bool { return isAsked[n] })
+	}
 	objections := map[int]*Child{}
 	for request := range f.Case.Requests {
-		if request.Item() > 0 && procedure.FieldOf(request.Name) == declared.Key() && f.Case.Objects(request) {
+		if f.Case.Objects(request) && request.Item() > 0 && procedure.FieldOf(request.Name) == declared.Key() {
 			objections[request.Item()] = request
 			numbers = append(numbers, request.Item())
 		}
@@ -190,31 +204,6 @@ func (f *Facts) IsOfRemovedItem(ch *Child) bool {
 func (f *Facts) isRemovedCell(name string) bool {
 	cell, isCell := procedure.ParseCell(name)
 	return isCell && !f.Value(cell.List).HasItem(cell.Item)
-}
-
-// IsOutdated reports whether the request for an item must be sent again, because earlier asked another question.
-// declared is an element of [Facts.Opens], and earlier is its current request.
-func (f *Facts) IsOutdated(earlier *Child, declared *procedure.Child) bool {
-	if declared.Item == 0 {
-		return false
-	}
-	if earlier.IsFollowUp() != declared.IsFollowUp() {
-		return true
-	}
-	return slices.ContainsFunc(declared.Cells(), func(cell string) bool { return f.HasChangedCell(earlier, cell) })
-}
-
-// HasChangedCell reports whether somebody has changed the named cell since request was sent. A value that came back from
-// a request is no change, but overwriting the one from this request is, even with the value that the cell had before.
-func (f *Facts) HasChangedCell(request *Child, cell string) bool {
-	now := journal.FieldValue{Name: cell}
-	if value := f.FieldValue(cell); value != nil {
-		now = *value
-	}
-	if f.Case.isFromAnswer(cell) && now == valueIn(f.Case.Data, cell) {
-		return false
-	}
-	return now != valueIn(request.Seen.Data, cell) || journal.FindFieldValue(request.replaced, cell) != nil
 }
 
 // Values returns the named value followed by its cells if it is a list, or nil if the field is not set.

@@ -188,7 +188,7 @@ func (c *Case) answerDueFromOtherDistrict() (due time.Time) {
 	}
 	for i := range c.Children {
 		child := &c.Children[i]
-		if child.Open() && c.IsCurrent(child) && c.AttesterOfAnswer(child) == journal.AttestedByOtherDistrict {
+		if child.Open() && c.AttesterOfAnswer(child) == journal.AttestedByOtherDistrict && c.IsCurrent(child) {
 			due = calendar.Earliest(due, child.Due)
 		}
 	}

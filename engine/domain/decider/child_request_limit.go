@@ -107,6 +107,9 @@ func (d *decider) followOpinionLimits(e *journal.Entry) error {
 
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
+		if _, request := procedure.SplitRequest(child.Procedure); request == "" { // it has limits of its own
+			continue
+		}
 		isRecalled := slices.Contains(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District})
 		isRunning := d.c.IsOpenRequest(child) && child.ID != e.Child.ID && !isRecalled && !child.WasExtended()
 		isOverdue := !d.c.Suspended() && calendar.IsLater(e.At, child.Due)

@@ -34,7 +34,7 @@ import (
 // are left out.
 func (d *decider) missingOpinions(entering *procedure.State) (missing []*procedure.Child) {
 	for _, state := range d.m.States {
-		for declared := range d.facts.Opens(state) {
+		for declared := range d.facts.MayNeedAsking(state) {
 			current := casefile.CurrentAmong(d.c.Children, declared.Name)
 			hasRequest := current != nil && !current.IsRecalled() && !d.wasCutShort(current, declared) &&
 				!d.facts.IsOutdated(current, declared)

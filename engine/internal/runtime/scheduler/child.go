@@ -63,7 +63,7 @@ func (co *Relay) openRequest(ctx context.Context, msg *Message, req *journal.Chi
 		return err
 	}
 	if req.District == msg.From.District { // no consent is needed within one district
-		return co.createChild(ctx, msg.From, req, txn.Target{Key: child, At: arrived})
+		return co.createChild(ctx, msg, req, txn.Target{Key: child, At: arrived})
 	}
 
 	read := co.configLogReader()
@@ -82,7 +82,7 @@ func (co *Relay) openRequest(ctx context.Context, msg *Message, req *journal.Chi
 	if asked.HasLeft() || !consentedAt.Equal(at) {
 		return errDeclined
 	}
-	return co.createChild(ctx, msg.From, req, txn.Target{Key: child, At: at})
+	return co.createChild(ctx, msg, req, txn.Target{Key: child, At: at})
 }
 
 // promptDelivery is the longest delay that is ignored in delivering a request to another office. Within this delay, the
@@ -178,9 +178,10 @@ func (co *Relay) checkFailedOpening(ctx context.Context, parent, child store.Key
 // The caller must set opening.Key and opening.At. It must also set opening.Version, unless the child's procedure is
 // generated from the parent's.
 func (co *Relay) createChild(
-	ctx context.Context, parentKey store.Key, req *journal.ChildRequest, opening txn.Target,
+	ctx context.Context, msg *Message, req *journal.ChildRequest, opening txn.Target,
 ) error {
-	parent, err := co.Cases.ReadCase(ctx, parentKey)
+	parentKey := msg.From
+	parent, err := co.parentOf(ctx, msg)
 	if err != nil {
 		return err
 	}
@@ -191,10 +192,13 @@ func (co *Relay) createChild(
 	}
 
 	// The request holds only hashes of personal data. Load the parent's values, so that Execute can copy them to the
-	// child.
-	private, err := store.PrivateOf(ctx, co.Store, parentKey.District, parentKey.Case)
-	if err != nil {
-		return err
+	// child. Load them anew for each child, because they may have been erased since the last.
+	var private []store.PrivateValue
+	isPersonal := func(value journal.FieldValue) bool { return !value.Commitment.IsZero() }
+	if len(req.Documents) > 0 || slices.ContainsFunc(req.Data, isPersonal) {
+		if private, err = store.PrivateOf(ctx, co.Store, parentKey.District, parentKey.Case); err != nil {
+			return err
+		}
 	}
 	askers, err := co.configLogReader().AskersOf(ctx, parentKey.District, req, opening.At)
 	if err != nil {

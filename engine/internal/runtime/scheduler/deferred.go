@@ -128,11 +128,11 @@ func (co *Relay) tryOpening(
 		return false, err
 	}
 	opening := txn.Target{Key: child.key, At: at, Version: version}
-	failure := co.createChild(ctx, child.parentKey, child.ChildRequest, opening)
+	failure := co.createChild(ctx, child.msg, child.ChildRequest, opening)
 	if failure == nil {
 		return true, nil
 	}
-	return co.checkFailedOpening(ctx, child.parentKey, child.key, failure)
+	return co.checkFailedOpening(ctx, child.msg.From, child.key, failure)
 }
 
 // acceptedFrom returns the earliest time, at or after the given time, at which a district can accept a child case. It
@@ -143,7 +143,7 @@ func (co *Relay) tryOpening(
 func (co *Relay) acceptedFrom(
 	ctx context.Context, state *configlog.State, child *writtenChild, from time.Time,
 ) (time.Time, error) {
-	asker := child.parentKey.District
+	asker := child.msg.From.District
 
 	// One condition may stop holding before the other starts, so check them alternately until both hold at the same
 	// time.

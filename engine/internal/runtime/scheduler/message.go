@@ -22,6 +22,16 @@ type Message struct {
 	// From is the sender: the case whose journal contains Entry.
 	From  store.Key
 	Entry journal.Entry
+
+	parent *txn.LoadedCase // the sender, as read once for all the children that Entry requests, or nil
+}
+
+// parentOf returns the case that sends msg, which requests child cases.
+func (co *Relay) parentOf(ctx context.Context, msg *Message) (*txn.LoadedCase, error) {
+	if msg.parent != nil {
+		return msg.parent, nil
+	}
+	return co.Cases.ReadCase(ctx, msg.From)
 }
 
 // sender identifies the message by its case and sequence number, for use in the command that is sent to the recipient.
@@ -143,6 +153,12 @@ func (co *Relay) deliverCorrection(ctx context.Context, msg *Message) (acted boo
 // deliverToChildren opens the child cases that msg asks for, and then delivers the notices in msg to existing children.
 // It stops at the first error. It reports whether msg had any such requests or notices.
 func (co *Relay) deliverToChildren(ctx context.Context, msg *Message) (acted bool, err error) {
+	// A list can have hundreds of requests, and its case is as long. If this read fails, the first child reports that.
+	if len(msg.Entry.ChildRequests) > 1 {
+		msg = new(*msg)
+		msg.parent, _ = co.Cases.ReadCase(ctx, msg.From)
+	}
+
 	for i := range msg.Entry.ChildRequests {
 		req := &msg.Entry.ChildRequests[i]
 		open := func(ctx context.Context) error { return co.openChild(ctx, msg, req) }
