@@ -102,7 +102,9 @@ func valueIn(values []journal.FieldValue, name string) journal.FieldValue {
 
 // Opens iterates over the requests that state declares. For a child with "for_each", those are one for each item, and
 // one for each removed item whose objection stands.
-func (f *Facts) Opens(state *procedure.State) iter.Seq[*procedure.Child] { return f.opens(state, false) }
+func (f *Facts) Opens(state *procedure.State) iter.Seq[*procedure.Child] {
+	return f.opens(state, false)
+}
 
 // MayNeedAsking is like [Facts.Opens], but leaves out items that were evidently asked about as they are. It is quick
 // enough to call after every entry, even for a long list.
