@@ -26,8 +26,8 @@ func benchCmd(app *cli.App) *cobra.Command {
 			"server are used; PostgreSQL must be\ninstalled. With --db postgres://…, that database is measured, " +
 			"and must be empty.\n\nWith --http, only transitions through motcua serve are measured, with 4 callers, unless you " +
 			"also give\n--districts or --callers.\n\nWith --reads, every page, every GET route of the API and every " +
-			"command that only reads is measured on\nSQLite, with 5 and 50 weeks of cases and with 3 and 130 wards. " +
-			"The report gives processor time, memory\nand their growth, the worst first. This needs Linux."),
+			"command that only reads is measured on\nSQLite, with 5 and 50 weeks of cases, 3 and 130 wards, and backlogs of 2,000 and 20,000 cases.\n" +
+			"The report gives processor time, memory and their growth, the worst first. This needs Linux."),
 		Example: "  motcua-lab bench\n" +
 			"  motcua-lab bench --store postgres --districts 20 --time 5s --json\n" +
 			"  motcua-lab bench --store postgres --districts 20 --timers\n" +
@@ -59,8 +59,8 @@ func benchCmd(app *cli.App) *cobra.Command {
 // converts the other flags.
 type benchFlags struct {
 	bench.Options
-	storeList, districtList, callerList string // comma-separated
-	withTimers                          bool
+	storeList, districtList, callerList, backlogList string // comma-separated
+	withTimers                                       bool
 }
 
 func defaultBenchFlags() *benchFlags {
@@ -69,6 +69,7 @@ func defaultBenchFlags() *benchFlags {
 			Time:         time.Second,
 			Rounds:       3,
 			Cases:        9000,
+			By:           "key",
 			Program:      "motcua",
 			Pending:      1_000_000,
 			Storm:        100_000,
@@ -89,11 +90,13 @@ func (b *benchFlags) declare(flags cli.Flags) {
 	// Each concurrent caller spins until it finds a case that no other caller is using. The set-up runs 256 callers, so
 	// require twice as many cases.
 	flags.Range(&b.Cases, 512, cli.Unlimited, "--cases N", "Spread the transitions over N cases")
+	flags.Add(&b.By, "--by NAME", "Name each case by its key, id or number")
 	flags.Range(&b.History, 0, cli.Unlimited, "--history N", "Before measuring, fill the database with N journal entries of closed cases")
 
 	flags.Add(&b.HTTP, "--http", "Measure transitions through motcua serve")
 	flags.Add(&b.Reads, "--reads FOLDER", "Measure only pages, GET routes and reading commands; keep their databases in this folder for the next run")
 	flags.Add(&b.Only, "--only REGEXP", "With --reads, measure only the URLs and commands that match")
+	flags.Add(&b.backlogList, "--backlog N,...", "With --reads, measure only a ward with these numbers of cases, half of them open")
 	flags.Add(&b.Program, "--program FILE", "With --http or --reads, run this motcua executable")
 
 	// A district can issue 9,999 case numbers a day. At 20 entries per case, the maximum uses 9,000 numbers. That
@@ -125,6 +128,14 @@ func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err er
 	if b.Only != "" && b.Reads == "" {
 		return cli.BadInput("--only needs --reads")
 	}
+	if given("backlog") {
+		if b.Reads == "" {
+			return cli.BadInput("--backlog needs --reads")
+		}
+		if b.Backlogs, err = parseNumbers("--backlog", b.backlogList, 1, 200_000); err != nil {
+			return err
+		}
+	}
 	if b.Reads != "" && (given("db") || given("store")) {
 		return cli.BadInput("--reads makes its own SQLite databases; leave out --db and --store")
 	}
@@ -155,11 +166,14 @@ func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err er
 	return nil
 }
 
-// check validates --time and --only. If a benchmark needs the motcua program, check also verifies that the program
-// exists.
+// check validates --time, --by and --only. If a benchmark needs the motcua program, check also verifies that the
+// program exists.
 func (b *benchFlags) check() error {
 	if b.Time < 10*time.Millisecond {
 		return cli.BadInput("--time must be at least 10ms")
+	}
+	if b.By != "key" && b.By != "id" && b.By != "number" {
+		return cli.BadInput("--by must be key, id or number, not %q", b.By)
 	}
 	if _, err := regexp.Compile(b.Only); err != nil {
 		return cli.BadInput("--only must be a regular expression, such as ^/city, not %q", b.Only)

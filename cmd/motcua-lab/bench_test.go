@@ -76,6 +76,8 @@ func TestBenchRejectsInvalidFlags(t *testing.T) {
 		{"--reads", "samples", "--only", "("},
 		{"--reads", "samples", "--store", "postgres"},
 		{"--db", "bench.db"},
+		{"--by", "title"},
+		{"--backlog", "2000"},
 		{"extra"},
 	} {
 		if status, out, errs := runIn(t, append([]string{"bench"}, args...)...); status != cli.StatusBadInput || out != "" || errs == "" {

@@ -5,6 +5,8 @@
 //
 //	DATABASE_URL=postgres://… river -jobs 5000 -workers 32
 //
+// With -chain, each job completes and inserts its successor in one transaction, as a step of a workflow would.
+//
 // It prints the rate, and leaves River's tables in the database.
 package main
 
@@ -18,22 +20,29 @@ import (
 	"os"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/riverqueue/river"
 	"github.com/riverqueue/river/riverdriver/riverpgxv5"
 	"github.com/riverqueue/river/rivermigrate"
 )
 
-type emptyJob struct{}
+// chainLength is the number of jobs in a chain.
+const chainLength = 5
+
+type emptyJob struct {
+	Successors int `json:"successors,omitempty"`
+}
 
 func (emptyJob) Kind() string { return "empty" }
 
 func main() {
 	jobs := flag.Int("jobs", 5000, "the number of jobs")
 	workers := flag.Int("workers", 32, "how many jobs run at once")
+	isChain := flag.Bool("chain", false, "complete each job and insert its successor in one transaction")
 	flag.Parse()
 
-	took, err := measure(context.Background(), *jobs, *workers)
+	took, err := measure(context.Background(), *jobs, *workers, *isChain)
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -41,8 +50,13 @@ func main() {
 }
 
 // measure queues the jobs, and returns the time from starting the workers until the last job's completion is stored.
-func measure(ctx context.Context, jobs, concurrency int) (time.Duration, error) {
-	pool, err := pgxpool.New(ctx, os.Getenv("DATABASE_URL"))
+func measure(ctx context.Context, jobs, concurrency int, isChain bool) (time.Duration, error) {
+	config, err := pgxpool.ParseConfig(os.Getenv("DATABASE_URL"))
+	if err != nil {
+		return 0, err
+	}
+	config.MaxConns = 16 // as many as motcua has; the default is 4 on a small machine
+	pool, err := pgxpool.NewWithConfig(ctx, config)
 	if err != nil {
 		return 0, err
 	}
@@ -58,7 +72,12 @@ func measure(ctx context.Context, jobs, concurrency int) (time.Duration, error) 
 	}
 
 	workers := river.NewWorkers()
-	river.AddWorker(workers, river.WorkFunc(func(context.Context, *river.Job[emptyJob]) error { return nil }))
+	river.AddWorker(workers, river.WorkFunc(func(ctx context.Context, job *river.Job[emptyJob]) error {
+		if !isChain {
+			return nil
+		}
+		return pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error { return passOn(ctx, tx, job) })
+	}))
 	client, err := river.NewClient(driver, &river.Config{
 		Queues:  map[string]river.QueueConfig{river.QueueDefault: {MaxWorkers: concurrency}},
 		Workers: workers,
@@ -71,9 +90,13 @@ func measure(ctx context.Context, jobs, concurrency int) (time.Duration, error) 
 		return 0, err
 	}
 
-	batch := make([]river.InsertManyParams, jobs)
-	for i := range batch {
-		batch[i].Args = emptyJob{}
+	length := 1
+	if isChain {
+		length = chainLength
+	}
+	var batch []river.InsertManyParams
+	for left := jobs; left > 0; left -= length {
+		batch = append(batch, river.InsertManyParams{Args: emptyJob{Successors: min(left, length) - 1}})
 	}
 	if _, err := client.InsertMany(ctx, batch); err != nil {
 		return 0, err
@@ -95,4 +118,16 @@ func measure(ctx context.Context, jobs, concurrency int) (time.Duration, error) 
 		}
 	}
 	return time.Since(began), client.Stop(ctx)
+}
+
+// passOn completes job in tx, and inserts its successor, if it has one.
+func passOn(ctx context.Context, tx pgx.Tx, job *river.Job[emptyJob]) error {
+	if _, err := river.JobCompleteTx[*riverpgxv5.Driver](ctx, tx, job); err != nil {
+		return err
+	}
+	if job.Args.Successors == 0 {
+		return nil
+	}
+	_, err := river.ClientFromContext[pgx.Tx](ctx).InsertTx(ctx, tx, emptyJob{Successors: job.Args.Successors - 1}, nil)
+	return err
 }

@@ -43,6 +43,8 @@ type Options struct {
 	Rounds int
 	// Cases is the number of open cases that receive the transitions, over all districts.
 	Cases int
+	// By says how commands name their case: by "id", by "number", or else by the key with which it was opened.
+	By string
 	// History is the number of journal entries of ended cases to write before measuring.
 	History int
 	// HTTP measures transitions through the server; see [ServerResult].
@@ -69,6 +71,9 @@ type Options struct {
 	Reads, Only string
 	// ReadWeeks and ReadWards list the sizes of those databases, smallest first. Every combination is measured.
 	ReadWeeks, ReadWards []int
+	// Backlogs adds a database for each of these numbers of cases, half of them open. If only Backlogs is set, only
+	// those databases are measured.
+	Backlogs []int
 	// Progress, if set, is called with the number of finished steps and the total number of steps.
 	Progress func(done, of int)
 }
@@ -85,8 +90,8 @@ func (o Options) withDefaults() Options {
 	if len(o.Callers) == 0 {
 		o.Callers = []int{1, 16, 64, 256}
 	}
-	if len(o.ReadWeeks) == 0 {
-		o.ReadWeeks, o.ReadWards = []int{5, 50}, []int{3, 130}
+	if len(o.ReadWeeks) == 0 && len(o.Backlogs) == 0 {
+		o.ReadWeeks, o.ReadWards, o.Backlogs = []int{fewestWeeks, 50}, []int{3, mostWards}, []int{2000, 20_000}
 	}
 
 	o.Time = cmp.Or(o.Time, time.Second)

@@ -65,7 +65,7 @@ func (w *client) send(ctx context.Context, token, method, path, body string) err
 
 // transition sends cmd to case k through the server's HTTP API. It uses only cmd.Event and cmd.Actor.
 func (w *client) transition(ctx context.Context, k *benchCase, cmd engine.Command) error {
-	path := "/api/v1/cases/" + k.id + "/commands"
+	path := "/api/v1/cases/" + k.ref + "/commands"
 	return w.send(ctx, w.tokens[k.district+cmd.Actor], http.MethodPost, path, `{"event": "`+cmd.Event+`"}`)
 }
 

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -90,6 +91,7 @@ type fixture struct {
 	db        database
 	engine    *engine.Engine
 	store     store.Store // the engine's store; it gets new connections for each round
+	by        string      // see Options.By
 	districts []string
 	cases     []benchCase
 }
@@ -99,9 +101,9 @@ type fixture struct {
 type benchCase struct {
 	mu        sync.Mutex
 	district  string
-	id        string
-	isWaiting bool // whether the case is in the state "supply" rather than "check"
-	isChanged bool // whether the case has had a transition since the last call of countChanged
+	ref       string // the key, id or number by which commands name the case
+	isWaiting bool   // whether the case is in the state "supply" rather than "check"
+	isChanged bool   // whether the case has had a transition since the last call of countChanged
 }
 
 // openEngine opens an engine for the benchmark procedure, with new connections to the database p. The caller must close
@@ -138,7 +140,7 @@ func newFixture(ctx context.Context, opts Options, db database, districts int) (
 	}
 	defer st.Close()
 
-	fix := &fixture{db: db, engine: eng, store: st, cases: make([]benchCase, opts.Cases)}
+	fix := &fixture{db: db, engine: eng, store: st, by: opts.By, cases: make([]benchCase, opts.Cases)}
 	for i := range districts {
 		name := fmt.Sprintf("bench-%d-%03d", districts, i)
 		if err := loadDistrict(ctx, eng, name, weekdaysDistrictFile); err != nil {
@@ -173,7 +175,7 @@ const entriesPerPastCase = 20
 func (c *fixture) writeHistory(ctx context.Context, e *engine.Engine, entries int) error {
 	return inParallel((entries+entriesPerPastCase-1)/entriesPerPastCase, func(i int) error {
 		k := benchCase{district: c.districts[i%len(c.districts)]}
-		if err := k.open(ctx, e); err != nil {
+		if err := k.open(ctx, e, c.by); err != nil {
 			return err
 		}
 		for range entriesPerPastCase - 2 {
@@ -188,7 +190,7 @@ func (c *fixture) writeHistory(ctx context.Context, e *engine.Engine, entries in
 func (c *fixture) openCases(ctx context.Context, e *engine.Engine) error {
 	return inParallel(len(c.cases), func(i int) error {
 		c.cases[i].district = c.districts[i%len(c.districts)]
-		return c.cases[i].open(ctx, e)
+		return c.cases[i].open(ctx, e, c.by)
 	})
 }
 
@@ -271,7 +273,7 @@ type mover func(context.Context, *benchCase, engine.Command) error
 // direct returns a mover that calls e directly, without HTTP.
 func direct(e *engine.Engine) mover {
 	return func(ctx context.Context, k *benchCase, cmd engine.Command) error {
-		_, err := e.Operator().InDistrict(k.district).Do(ctx, k.id, cmd)
+		_, err := e.Operator().InDistrict(k.district).Do(ctx, k.ref, cmd)
 		return err
 	}
 }
@@ -289,9 +291,22 @@ func moveRandomCase(ctx context.Context, cases []benchCase, do mover) func(int) 
 	}
 }
 
-func (k *benchCase) open(ctx context.Context, e *engine.Engine) error {
-	a, err := e.Operator().InDistrict(k.district).OpenCase(ctx, opening("bench"))
-	k.id = a.Case
+// keysIssued makes the keys of the benchmarks' cases distinct.
+var keysIssued atomic.Int64
+
+// open opens the case with a key, and chooses how later commands name it; see Options.By.
+func (k *benchCase) open(ctx context.Context, e *engine.Engine, by string) error {
+	keyed := opening("bench")
+	keyed.Key = fmt.Sprintf("PP-%07d", keysIssued.Add(1))
+	opened, err := e.Operator().InDistrict(k.district).OpenCase(ctx, keyed)
+	switch by {
+	case "id":
+		k.ref = opened.Case
+	case "number":
+		k.ref = opened.Number
+	default:
+		k.ref = keyed.Key
+	}
 	return err
 }
 

@@ -45,7 +45,7 @@ func (c *fixture) runInTx(ctx context.Context, callers int, warm, measured time.
 
 	transitionInTx := func(ctx context.Context, k *benchCase, cmd engine.Command) error {
 		cmd.InTx = func(ctx context.Context, tx *sql.Tx, _ view.EntryRef) error {
-			_, err := tx.ExecContext(ctx, sqlOwnRow, k.id, cmd.Event)
+			_, err := tx.ExecContext(ctx, sqlOwnRow, k.ref, cmd.Event)
 			return err
 		}
 		return direct(c.engine)(ctx, k, cmd)

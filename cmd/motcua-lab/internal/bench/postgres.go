@@ -253,3 +253,14 @@ func connectPostgres(ctx context.Context, db *sql.DB, c *ceiling) (write ceiling
 	}
 	return write, disconnect, nil
 }
+
+// totalCPU returns the processor time that this process has used so far, together with db's server if it has one on
+// this machine.
+func totalCPU(ctx context.Context, db database) time.Duration {
+	var session int
+	server, isPostgres := db.(*postgresDB)
+	if !isPostgres || server.admin.QueryRowContext(ctx, `select pg_backend_pid()`).Scan(&session) != nil {
+		return ownCPU()
+	}
+	return ownCPU() + serverCPU(session)
+}

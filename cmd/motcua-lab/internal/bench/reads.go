@@ -5,7 +5,9 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"os"
 	"regexp"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -29,6 +31,8 @@ type ReadsDatabase struct {
 	Weeks int `json:"weeks"`
 	Wards int `json:"wards"`
 	Cases int `json:"cases"`
+	// Backlog is how many of the cases were added afterwards, half of them left open. It is omitted if 0.
+	Backlog int `json:"backlog,omitempty"`
 }
 
 // Read is the cost of one request or command.
@@ -38,7 +42,7 @@ type Read struct {
 	// Costs has one element for each of [ReadsResult.Databases].
 	Costs []ReadCost `json:"costs"`
 	// ByCases compares the most weeks with the fewest, for the fewest wards. ByWards compares the most wards with the
-	// fewest, for the most weeks.
+	// fewest, for the most weeks. If only backlogs were measured, ByCases compares the last with the first.
 	ByCases Growth `json:"growth_by_cases"`
 	ByWards Growth `json:"growth_by_wards"`
 }
@@ -87,19 +91,30 @@ func measureReads(ctx context.Context, opts Options, report *Report) error {
 	var databases []ReadsDatabase
 	for _, wards := range opts.ReadWards {
 		for _, weeks := range opts.ReadWeeks {
-			town, err := openSampleCity(ctx, opts, weeks, wards)
-			if err != nil {
-				return fmt.Errorf("%d weeks, %d wards: %w", weeks, wards, err)
-			}
-			databases = append(databases, ReadsDatabase{weeks, wards, town.cases})
-			if err := w.measure(ctx, town); err != nil {
-				return err
-			}
+			databases = append(databases, ReadsDatabase{Weeks: weeks, Wards: wards})
+		}
+	}
+	for _, cases := range opts.Backlogs {
+		databases = append(databases, ReadsDatabase{Weeks: fewestWeeks, Wards: mostWards, Backlog: cases})
+	}
+
+	for i, db := range databases {
+		town, err := openSampleCity(ctx, opts, db)
+		if err != nil {
+			return fmt.Errorf("%d weeks, %d wards: %w", db.Weeks, db.Wards, err)
+		}
+		databases[i].Cases = town.cases
+
+		// Filling a database makes this process large, and a command's peak memory starts from its parent's.
+		debug.FreeOSMemory()
+		resetPeakMemory(os.Getpid())
+		if err := w.measure(ctx, town); err != nil {
+			return err
 		}
 	}
 
 	report.Machine.Stores = []string{"sqlite"}
-	report.Reads = &ReadsResult{databases, w.worstFirst(len(opts.ReadWeeks)), w.failed}
+	report.Reads = &ReadsResult{databases, w.worstFirst(len(opts.ReadWeeks), len(opts.ReadWards)), w.failed}
 	return nil
 }
 
@@ -119,7 +134,7 @@ func newWalk(ctx context.Context, opts Options) (*walk, error) {
 	isLeftOut := func(name string) bool { return !only.MatchString(name) }
 	w.urls = slices.DeleteFunc(w.urls, isLeftOut)
 	w.commands = slices.DeleteFunc(w.commands, isLeftOut)
-	databases := len(opts.ReadWeeks) * len(opts.ReadWards)
+	databases := len(opts.ReadWeeks)*len(opts.ReadWards) + len(opts.Backlogs)
 	w.steps = &progress{report: opts.Progress, total: databases * (len(w.urls) + len(w.commands))}
 	return w, nil
 }
@@ -156,13 +171,17 @@ func (w *walk) add(name string, cost ReadCost, err error) {
 	w.steps.step()
 }
 
-// worstFirst returns the reads that succeeded. lengths is the number of databases for each number of wards.
-func (w *walk) worstFirst(lengths int) []Read {
+// worstFirst returns the reads that succeeded. The databases begin with the given numbers of lengths and
+// provinces in every combination, and end with the backlogs.
+func (w *walk) worstFirst(lengths, provinces int) []Read {
 	reads := []Read{}
 	for _, name := range slices.Sorted(maps.Keys(w.costs)) {
 		if costs := w.costs[name]; w.failed[name] == "" {
-			long := costs[lengths-1]
-			reads = append(reads, Read{name, costs, growth(costs[0], long), growth(long, costs[len(costs)-1])})
+			long, wide := costs[len(costs)-1], costs[len(costs)-1]
+			if lengths > 0 {
+				long, wide = costs[lengths-1], costs[lengths*provinces-1]
+			}
+			reads = append(reads, Read{name, costs, growth(costs[0], long), growth(long, wide)})
 		}
 	}
 	slices.SortStableFunc(reads, func(a, b Read) int { return cmp.Compare(b.worst().CPU, a.worst().CPU) })

@@ -24,10 +24,17 @@ const (
 	sampleProcedure = "house-construction-permit"
 )
 
+// The size of the city to which a backlog is added.
+const (
+	fewestWeeks = 5
+	mostWards   = 130
+)
+
 // sampleCity is one of the databases on which the reads are measured.
 type sampleCity struct {
 	program, folder string
 	cases           int
+	busiest         string // the procedure whose own pages are measured
 	// values lists each placeholder in the name of a read, followed by its value.
 	values []string
 }
@@ -38,32 +45,50 @@ type sampleCase struct {
 	Seq    int
 }
 
-// openSampleCity returns the database with the given weeks of cases and number of wards. It creates the database in
-// opts.Reads, unless an earlier run has left it there.
-func openSampleCity(ctx context.Context, opts Options, weeks, wards int) (*sampleCity, error) {
+// openSampleCity returns the database that size describes. It creates the database in opts.Reads,
+// unless an earlier run has left it there.
+func openSampleCity(ctx context.Context, opts Options, size ReadsDatabase) (*sampleCity, error) {
 	root, err := filepath.Abs(opts.Reads)
 	if err != nil {
 		return nil, err
 	}
-	demo := &sampleCity{program: opts.Program, folder: filepath.Join(root, fmt.Sprintf("%d-weeks", weeks))}
+	demo := &sampleCity{program: opts.Program, folder: filepath.Join(root, fmt.Sprintf("%d-weeks", size.Weeks))}
 	err = demo.createOnce(func(c *sampleCity) error {
-		return c.run(ctx, nil, "demo", "--districts", "1", "--weeks", strconv.Itoa(weeks))
+		return c.run(ctx, nil, "demo", "--districts", "1", "--weeks", strconv.Itoa(size.Weeks))
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	town := &sampleCity{program: opts.Program, folder: fmt.Sprintf("%s-%d-wards", demo.folder, wards)}
-	err = town.createOnce(func(c *sampleCity) error {
-		if err := os.CopyFS(c.folder, os.DirFS(demo.folder)); err != nil {
-			return err
-		}
-		return c.growTo(ctx, wards)
+	town, err := demo.extend(fmt.Sprintf("-%d-wards", size.Wards), func(c *sampleCity) error {
+		return c.growTo(ctx, size.Wards)
 	})
 	if err != nil {
 		return nil, err
 	}
+	town.busiest = sampleProcedure
+
+	if size.Backlog > 0 {
+		town, err = town.extend(fmt.Sprintf("-%d-backlog", size.Backlog), func(c *sampleCity) error {
+			return c.addBacklog(ctx, size.Backlog)
+		})
+		if err != nil {
+			return nil, err
+		}
+		town.busiest = backlogProcedure
+	}
 	return town, town.findValues(ctx)
+}
+
+// extend returns a copy of c to which add has been applied. The name of its folder ends in suffix.
+func (c *sampleCity) extend(suffix string, add func(*sampleCity) error) (*sampleCity, error) {
+	extended := &sampleCity{program: c.program, folder: c.folder + suffix}
+	return extended, extended.createOnce(func(partial *sampleCity) error {
+		if err := os.CopyFS(partial.folder, os.DirFS(c.folder)); err != nil {
+			return err
+		}
+		return add(partial)
+	})
 }
 
 // createOnce creates c.folder, unless it exists. fill works in a temporary folder, so that an interrupted run leaves no
@@ -82,7 +107,7 @@ func (c *sampleCity) createOnce(fill func(*sampleCity) error) error {
 	return os.Rename(partial.folder, c.folder)
 }
 
-// growTo adds wards with staff and procedures, but no cases, until the province has the given number. It then adds an
+// growTo adds wards with staff, procedures and a few cases, until the province has the given number. It then adds an
 // entry to the sample case, and afterwards changes the configuration of every ward, because a view of that entry must
 // then find out what the configuration was.
 func (c *sampleCity) growTo(ctx context.Context, wards int) error {
@@ -103,6 +128,14 @@ func (c *sampleCity) growTo(ctx context.Context, wards int) error {
 			return err
 		}
 	}
+	var ids []string
+	for _, file := range files[1 : len(files)-1] {
+		ids = append(ids, strings.TrimSuffix(file.Name, ".yaml"))
+	}
+	others := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return id == sampleWard })
+	if err := c.openInWards(ctx, others); err != nil {
+		return err
+	}
 
 	newest, now, err := c.newestCase(ctx)
 	if err != nil {
@@ -113,10 +146,7 @@ func (c *sampleCity) growTo(ctx context.Context, wards int) error {
 	}
 	day := now.AddDate(0, 0, 88).Format(time.DateOnly) // a Tuesday, and too late to move a due date
 	closure := []string{"district", "close", "--yes", "--on", day, "--reason", "Storm"}
-	for _, file := range files[1 : len(files)-1] {
-		closure = append(closure, strings.TrimSuffix(file.Name, ".yaml"))
-	}
-	return c.run(ctx, nil, closure...)
+	return c.run(ctx, nil, append(closure, ids...)...)
 }
 
 // newestCase returns the newest case of sampleProcedure that is being appraised, and so has a receipt. It also returns
@@ -143,8 +173,8 @@ func (c *sampleCity) findValues(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var all struct{ Cases []struct{} }
-	if err := c.run(ctx, &all, "case", "list"); err != nil {
+	var all struct{ Cases int }
+	if err := c.run(ctx, &all, "report", "overview"); err != nil {
 		return err
 	}
 	var receipt struct{ Code string }
@@ -152,10 +182,10 @@ func (c *sampleCity) findValues(ctx context.Context) error {
 		return err
 	}
 
-	c.cases = len(all.Cases)
+	c.cases = all.Cases
 	c.values = []string{
 		"{$}", "", "{district}", sampleWard, "{case}", newest.Number, "{entry}", strconv.Itoa(newest.Seq),
-		"{code}", receipt.Code, "documents/{name}", "documents/application", "{name}", sampleProcedure,
+		"{code}", receipt.Code, "documents/{name}", "documents/application", "{name}", c.busiest,
 		"{procedure}", sampleProcedure, "{officer}", "thuy", "{db}", c.db(),
 		"{year}", now.Format("2006"), "{month}", now.AddDate(0, 0, -now.Day()).Format("2006-01"),
 		"{earlier}", now.AddDate(0, 0, -7).Format(time.DateOnly),

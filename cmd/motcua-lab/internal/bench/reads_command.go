@@ -40,7 +40,7 @@ var readArguments = map[string][]string{
 	"report findings":    {"", "--from {month}-01"},
 	"report officer":     {"--district {district} --as {officer} --period {month}"},
 	"report overview":    {"", "--district {district} --period {year}"},
-	"report procedure":   {"{procedure} --district {district}"},
+	"report procedure":   {"{name} --district {district}"},
 	"token list":         {"--district {district}"},
 	"version":            {""}, // the cost of starting the program
 	"webhook list":       {"--district {district}"},

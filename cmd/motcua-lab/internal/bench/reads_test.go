@@ -85,8 +85,8 @@ func TestReadsAreListedWorstFirstWithTheirGrowth(t *testing.T) {
 		w.add("/growing", ReadCost{As: "head", CPU: cpu, Peak: int64(i+1) * 50e6}, nil)
 		w.add("/refused", ReadCost{}, errors.New("statuses [403]"))
 	}
-	databases := []ReadsDatabase{{5, 3, 200}, {50, 3, 2000}, {5, 130, 200}, {50, 130, 2000}}
-	report := Report{Reads: &ReadsResult{databases, w.worstFirst(2), w.failed}}
+	databases := []ReadsDatabase{{5, 3, 200, 0}, {50, 3, 2000, 0}, {5, 130, 200, 0}, {50, 130, 2000, 0}}
+	report := Report{Reads: &ReadsResult{databases, w.worstFirst(2, 2), w.failed}}
 
 	const want = `200/3 2000/3 200/130 2000/130 × cases × wards MB × cases × wards
 		2.0 20.0 4.0 60.0 10.0 3.0 200 2.0 2.0 /growing (head)

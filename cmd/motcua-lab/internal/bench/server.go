@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/signin"
@@ -34,6 +35,8 @@ type Latency struct {
 	PerSecond float64 `json:"per_second"`
 	P50       float64 `json:"p50_ms"`
 	P99       float64 `json:"p99_ms"`
+	// CPU is the processor time of one transition in microseconds: that of the callers, the server and the database.
+	CPU *float64 `json:"cpu_us"`
 }
 
 // TransitionRatio compares the throughput of transitions over HTTP with that of direct calls to the Go library. Ratio
@@ -91,7 +94,8 @@ func measureServer(ctx context.Context, opts Options, db database, steps *progre
 	defer func() { err = cmp.Or(err, server.stop()) }()
 
 	result = ServerResult{Store: db.name(), Districts: servedDistricts, Cases: len(fix.cases)}
-	if err := result.compareTransitions(ctx, opts, fix, web, steps); err != nil {
+	cpu := func() time.Duration { return totalCPU(ctx, db) + processCPU(server.Process.Pid) }
+	if err := result.compareTransitions(ctx, opts, fix, web, cpu, steps); err != nil {
 		return ServerResult{}, err
 	}
 	result.Peak = peakMemory(server.Process.Pid)
@@ -103,12 +107,12 @@ func measureServer(ctx context.Context, opts Options, db database, steps *progre
 func (c *fixture) servedCases() []benchCase { return c.cases[len(c.cases)/2:] }
 
 // compareTransitions measures the throughput of transitions by three routes: direct calls to the Go library, a minimal
-// HTTP handler, and `motcua serve`. It adds the results to s.
+// HTTP handler, and `motcua serve`. It adds the results to s. cpu returns the processor time used so far.
 //
 // An engine caches the cases that it has written, and the server has its own engine. For a fair comparison, the server
 // therefore gets its own cases, and warms its cache with one transition on each.
 func (s *ServerResult) compareTransitions(
-	ctx context.Context, opts Options, fix *fixture, web *client, steps *progress,
+	ctx context.Context, opts Options, fix *fixture, web *client, cpu func() time.Duration, steps *progress,
 ) error {
 	served := fix.servedCases()
 	own := fix.cases[:len(fix.cases)-len(served)]
@@ -134,6 +138,7 @@ func (s *ServerResult) compareTransitions(
 		for round := range opts.Rounds {
 			for i := range ways {
 				next := (i + round) % len(ways) // rotate the order in each round
+				before := cpu()
 				measured, err := runLoad(ctx, callers, opts.Time/4, opts.Time, transitions[next])
 				if err != nil {
 					return err
@@ -142,6 +147,7 @@ func (s *ServerResult) compareTransitions(
 				if err != nil {
 					return err
 				}
+				measured.cpu = cpu() - before
 				measured.chargeSummaries(spent, fix.countChanged())
 				ways[next].samples = append(ways[next].samples, measured)
 			}
@@ -158,7 +164,7 @@ func (s *ServerResult) compareTransitions(
 // results for direct calls to the library, for a minimal HTTP handler, and for `motcua serve`.
 func (s *ServerResult) addTransitions(callers int, library, bare, server Row) {
 	latency := func(over string, row Row) Latency {
-		return Latency{Over: over, Callers: callers, PerSecond: row.PerSecond, P50: row.P50, P99: row.P99}
+		return Latency{Over: over, Callers: callers, PerSecond: row.PerSecond, P50: row.P50, P99: row.P99, CPU: row.CPU}
 	}
 	s.Latencies = append(s.Latencies, latency("engine", library), latency("bare", bare), latency("http", server))
 
@@ -177,16 +183,16 @@ func serveBare(eng *engine.Engine, caller *http.Client) (transition mover, stop 
 	// The whole command is in the path: /district/case/event/actor.
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		parts := strings.Split(r.URL.Path[1:], "/")
-		district, id := parts[0], parts[1]
+		district, ref := parts[0], parts[1]
 		cmd := engine.Command{Event: parts[2], Actor: parts[3]}
-		if _, err := eng.Operator().InDistrict(district).Do(r.Context(), id, cmd); err != nil {
+		if _, err := eng.Operator().InDistrict(district).Do(r.Context(), ref, cmd); err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 		}
 	}))
 
 	web := &client{url: server.URL, http: caller}
 	transition = func(ctx context.Context, k *benchCase, cmd engine.Command) error {
-		path := strings.Join([]string{"", k.district, k.id, cmd.Event, cmd.Actor}, "/")
+		path := strings.Join([]string{"", k.district, k.ref, cmd.Event, cmd.Actor}, "/")
 		return web.send(ctx, "", http.MethodPost, path, "")
 	}
 	return transition, server.Close

@@ -110,7 +110,7 @@ func runSubscribed(
 		return <-stopped
 	}
 
-	load, err := runLoad(ctx, callers, opts.Time/4, opts.Time, advanceOwnCase(ctx, eng, callers))
+	load, err := runLoad(ctx, callers, opts.Time/4, opts.Time, advanceOwnCase(ctx, eng, callers, opts.By))
 	if err != nil {
 		return 0, sample{}, errors.Join(err, stopEngine())
 	}
@@ -137,7 +137,7 @@ func runSubscribed(
 // advanceOwnCase returns a function for [runLoad] to call repeatedly. Each concurrent caller takes its own cases from
 // opening to end, one case at a time. Every call writes one journal entry. A case ends after entriesPerPastCase
 // entries, and the caller then opens a new case in the next district.
-func advanceOwnCase(ctx context.Context, eng *engine.Engine, callers int) func(caller int) error {
+func advanceOwnCase(ctx context.Context, eng *engine.Engine, callers int, by string) func(caller int) error {
 	cases := make([]benchCase, callers)
 	entries := make([]int, callers)
 	return func(caller int) error {
@@ -148,7 +148,7 @@ func advanceOwnCase(ctx context.Context, eng *engine.Engine, callers int) func(c
 		switch written % entriesPerPastCase {
 		case 0:
 			own.district = fmt.Sprint("subscribed-", (caller+written/entriesPerPastCase)%subscriberDistricts)
-			return own.open(ctx, eng)
+			return own.open(ctx, eng, by)
 		case entriesPerPastCase - 1:
 			return own.do(ctx, direct(eng), "grant", "binh")
 		}

@@ -11,7 +11,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -35,14 +34,17 @@ import (
 // at a time. The time runs from starting the workers until the last result is committed.
 type TaskResult struct {
 	Store string `json:"store"`
-	// Worker is "go" for a handler of engine.Engine.Work, "http" for clients that lease tasks, or "river" for jobs of
-	// the queue River on the same database.
+	// Worker is "go" for a handler of engine.Engine.Work, "http" for clients that lease tasks, "river" for empty jobs
+	// of the queue River on the same database, or "river-chain" for jobs that each complete and insert their successor
+	// in one transaction, as a workflow on River does.
 	Worker string `json:"worker"`
 	Tasks  int    `json:"tasks"`
 	// PerSecond is the median over all rounds. Lowest and Highest give the range.
 	PerSecond float64 `json:"per_second"`
 	Lowest    float64 `json:"lowest"`
 	Highest   float64 `json:"highest"`
+	// CPU is the median processor time of one task in microseconds, with the database's. It is null for River.
+	CPU *float64 `json:"cpu_us"`
 }
 
 // taskProcedure is a procedure whose cases consist of one task.
@@ -73,67 +75,73 @@ const httpWorkers = 4
 func measureTasks(ctx context.Context, opts Options, db database, steps *progress) ([]TaskResult, error) {
 	workers := []string{"go", "http"}
 	if opts.River != "" && db.name() == "postgres" {
-		workers = append(workers, "river")
+		workers = append(workers, "river", "river-chain")
 	}
 
-	rates := map[string][]float64{}
+	samples := map[string][]sample{}
 	for round := range opts.Rounds {
 		for _, worker := range workers {
-			rate, err := runTasks(ctx, opts, db, worker, fmt.Sprint("tasks-", worker, "-", round))
+			measured, err := runTasks(ctx, opts, db, worker, fmt.Sprint("tasks-", worker, "-", round))
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", worker, err)
 			}
-			rates[worker] = append(rates[worker], rate)
+			samples[worker] = append(samples[worker], measured)
 		}
 		steps.step()
 	}
 
 	var results []TaskResult
 	for _, worker := range workers {
-		results = append(results, TaskResult{
-			Store: db.name(), Worker: worker, Tasks: opts.Tasks,
-			PerSecond: median(rates[worker]), Lowest: slices.Min(rates[worker]), Highest: slices.Max(rates[worker]),
-		})
+		var rates []float64
+		for _, round := range samples[worker] {
+			rates = append(rates, round.rate())
+		}
+		result := TaskResult{Store: db.name(), Worker: worker, Tasks: opts.Tasks}
+		result.PerSecond, result.Lowest, result.Highest = medianAndRange(rates)
+		result.CPU = perAction(samples[worker], func(s sample) int64 { return s.cpu.Microseconds() })
+		results = append(results, result)
 	}
 	return results, nil
 }
 
-// runTasks opens opts.Tasks cases in a new district, and returns how many of their tasks worker does per second. Like
+// runTasks opens opts.Tasks cases in a new district, and measures how fast worker does their tasks. Like
 // the other benchmarks, it counts the time to update the cases' summaries.
-func runTasks(ctx context.Context, opts Options, db database, worker, district string) (float64, error) {
-	if worker == "river" {
-		return runRiver(ctx, opts, db)
+func runTasks(ctx context.Context, opts Options, db database, worker, district string) (sample, error) {
+	if strings.HasPrefix(worker, "river") {
+		return runRiver(ctx, opts, db, worker == "river-chain")
 	}
 	eng, st, err := openEngine(ctx, db, nil)
 	if err != nil {
-		return 0, err
+		return sample{}, err
 	}
 	defer st.Close()
 	if err := openTasks(ctx, eng, district, opts.Tasks); err != nil {
-		return 0, err
+		return sample{}, err
 	}
 
 	work := workInGo
 	if worker == "http" {
 		work = workOverHTTP
 	}
+	before := totalCPU(ctx, db)
 	took, err := work(ctx, eng, district, opts.Tasks)
 	if err != nil {
-		return 0, err
+		return sample{}, err
 	}
 	rest, err := catchUp(ctx, eng)
 	if err != nil {
-		return 0, err
+		return sample{}, err
 	}
 
+	cpu := totalCPU(ctx, db) - before
 	left, err := eng.Operator().InDistrict(district).Cases(ctx, view.Query{Open: true, Limit: 1, Total: true})
 	if err != nil {
-		return 0, err
+		return sample{}, err
 	}
 	if *left.Total > 0 {
-		return 0, fmt.Errorf("%d tasks were not done", *left.Total)
+		return sample{}, fmt.Errorf("%d tasks were not done", *left.Total)
 	}
-	return float64(opts.Tasks) / (took + rest).Seconds(), nil
+	return sample{measured: opts.Tasks, total: opts.Tasks, duration: took + rest, costs: costs{cpu: cpu}}, nil
 }
 
 // openTasks creates district with n cases that wait for the task.
@@ -274,17 +282,20 @@ func (c *taskClient) post(ctx context.Context, path, etag, body string, doc any)
 	return json.Unmarshal(text, doc)
 }
 
-// runRiver runs the program opts.River on db, and returns the jobs per second that it prints.
-func runRiver(ctx context.Context, opts Options, db database) (float64, error) {
+// runRiver runs the program opts.River on db, which prints the jobs per second.
+func runRiver(ctx context.Context, opts Options, db database, isChain bool) (sample, error) {
 	cmd := exec.CommandContext(ctx, opts.River,
-		"-jobs", strconv.Itoa(opts.Tasks), "-workers", strconv.Itoa(engine.DefaultMaxHandlers))
+		"-jobs", strconv.Itoa(opts.Tasks), "-workers", strconv.Itoa(engine.DefaultMaxHandlers),
+		"-chain="+strconv.FormatBool(isChain))
 	cmd.Env = append(os.Environ(), "DATABASE_URL="+db.address(), "GOGC="+cmp.Or(os.Getenv("GOGC"), strconv.Itoa(gcPercent)))
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	if err != nil {
-		return 0, err
+		return sample{}, err
 	}
-	return strconv.ParseFloat(strings.TrimSpace(string(out)), 64)
+	rate, err := strconv.ParseFloat(strings.TrimSpace(string(out)), 64)
+	took := time.Duration(float64(opts.Tasks) / rate * float64(time.Second))
+	return sample{measured: opts.Tasks, total: opts.Tasks, duration: took}, err
 }
 
 // printTasks prints the results of the task benchmark as a table. It prints nothing if there are no results.
@@ -292,10 +303,11 @@ func printTasks(p *render.Printer, all []TaskResult) {
 	if len(all) == 0 {
 		return
 	}
-	p.Line("\n%s", p.Tr("Tasks per second"))
+	p.Line("\n%s", p.Tr("Tasks per second, and CPU µs for each"))
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
 	for _, r := range all {
-		fmt.Fprintf(w, "%s\t%s\t%.0f\t(%.0f–%.0f)\t\n", r.Store, r.Worker, r.PerSecond, r.Lowest, r.Highest)
+		fmt.Fprintf(w, "%s\t%s\t%.0f\t(%.0f–%.0f)\t%s\t\n",
+			r.Store, r.Worker, r.PerSecond, r.Lowest, r.Highest, formatOptional(r.CPU, 0))
 	}
 	w.Flush()
 }

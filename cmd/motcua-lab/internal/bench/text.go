@@ -95,9 +95,10 @@ func printServed(p *render.Printer, s *ServerResult) {
 	}
 	p.WriteString("\n")
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(w, p.Tr("\tover\tcallers\tper second\tp50 ms\tp99 ms\t"))
+	fmt.Fprintln(w, p.Tr("\tover\tcallers\tper second\tp50 ms\tp99 ms\tCPU µs\t"))
 	for _, x := range s.Latencies {
-		fmt.Fprintf(w, "\t%s\t%d\t%.0f\t%.1f\t%.1f\t\n", x.Over, x.Callers, x.PerSecond, x.P50, x.P99)
+		fmt.Fprintf(w, "\t%s\t%d\t%.0f\t%.1f\t%.1f\t%s\t\n",
+			x.Over, x.Callers, x.PerSecond, x.P50, x.P99, formatOptional(x.CPU, 0))
 	}
 	w.Flush()
 	for _, m := range s.Transitions {
