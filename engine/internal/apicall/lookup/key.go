@@ -132,6 +132,29 @@ func (f *Finder) casesByKey(ctx context.Context, ref string, logs logLister) ([]
 	return found, nil
 }
 
+// FirstKeyHolder returns the case that was opened with the key ref in the client's district, without reading it.
+// Provided that this case exists, is open and is not hidden, [Finder.Case] would find it too. The result is zero if ref
+// may also name another case. No district may have been merged into the client's.
+func (f *Finder) FirstKeyHolder(ctx context.Context, ref string) (store.Key, error) {
+	if !IsKey(ref) || f.isTyped() { // a person may mean the end of a number
+		return store.Key{}, nil
+	}
+	own := func() ([]string, error) { return []string{f.Within}, nil }
+	visible, err := f.visibleLogs(ctx, own)
+	if err != nil || len(visible) == 0 {
+		return store.Key{}, err
+	}
+	others, err := firstOf(f.casesByID, f.casesByNumber)(ctx, ref, own)
+	if err != nil || len(others) > 0 {
+		return store.Key{}, err
+	}
+	mayHaveArrived, err := f.Node.Cases.MayHaveArrived(ctx, f.Within, ref)
+	if err != nil || mayHaveArrived {
+		return store.Key{}, errmap.Wrap(err)
+	}
+	return store.Key{District: f.Within, Case: KeyedID(f.Within, ref)}, nil
+}
+
 // holderForCaller decides which case a client-chosen key refers to. A key can pass from one case to another, as when a
 // voided case is replaced. Given the cases that have had the key, oldest first, holderForCaller normally returns the
 // last.

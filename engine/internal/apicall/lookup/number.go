@@ -22,9 +22,19 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
+// MayBeNumber reports whether text contains a date as every case number does, such as "261201-" or "261201M-". A key
+// such as "PP-1234567" does not, and so need not be looked up as a number.
+func MayBeNumber(text string) bool { return numberDate.MatchString(text) }
+
+var numberDate = regexp.MustCompile(`\d{6}[mM]?-`)
+
 // casesByNumber returns the cases with the given full number, such as "H29.12-261201-0001". logs supplies the districts
 // to search. The number is tried as typed, then in upper case, and then in lower case, until a case is found.
 func (f *Finder) casesByNumber(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
+	if !MayBeNumber(ref) {
+		return nil, nil
+	}
+
 	lowerRef := strings.ToLower(ref)
 	beginsRef := func(officeCode string) bool { return strings.HasPrefix(lowerRef, strings.ToLower(officeCode)+"-") }
 	// List the districts at most once, and only if ref parses as a case number.

@@ -76,6 +76,7 @@ type Cases struct {
 	committer *batch.Committer
 	reader    store.Store // see [Cases.Reader]
 	loader    *batch.Loader
+	searcher  *batch.Searcher // nil in a query
 	written   *writeCache
 	numbers   *cache.Recent[numberKey, uuid.UUID] // the ids of recently written cases; see [Cases.GuessID]
 	// The cache of long journals. The temporary instances for queries share it.
@@ -114,6 +115,7 @@ func New(config Config) *Cases {
 		cs.long = newLongJournals(config.Store)
 		cs.reader = cs.long
 		cs.loader = batch.NewLoader(cs.reader)
+		cs.searcher = batch.NewSearcher(config.Store)
 	}
 	return cs
 }

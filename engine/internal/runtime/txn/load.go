@@ -35,7 +35,7 @@ func (cs *Cases) load(ctx context.Context, target *Target, mustRead bool) (*Load
 	}
 
 	if !mustRead {
-		if written, isCached := cs.written.Get(target.Key); isCached && target.admits(written.number) {
+		if written, isCached := cs.written.Get(target.Key); isCached && target.Guess.admits(written.number, written.file) {
 			return cs.cachedCase(ctx, target, configLog, written)
 		}
 		if target.Open != nil {
@@ -53,7 +53,7 @@ func (cs *Cases) load(ctx context.Context, target *Target, mustRead bool) (*Load
 	if err != nil {
 		return nil, err
 	}
-	if !target.admits(loaded.Number) {
+	if !target.Guess.admits(loaded.Number, loaded.Case) {
 		return nil, errNoCase(target.Key)
 	}
 	loaded.fromStore = true

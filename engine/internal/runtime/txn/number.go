@@ -5,6 +5,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -22,7 +24,7 @@ type numberKey struct {
 // node has recently written the case.
 //
 // The result can be wrong if the database has gone back to an earlier state unnoticed. So use it only for a transaction
-// that has number as its Target.Named.
+// that has number in its Target.Guess.
 func (cs *Cases) GuessID(ctx context.Context, district string, number store.Number) (uuid.UUID, error) {
 	if id, isCached := cs.numbers.Get(numberKey{district, number}); isCached {
 		return id, nil
@@ -30,5 +32,20 @@ func (cs *Cases) GuessID(ctx context.Context, district string, number store.Numb
 	return cs.Store.CaseByNumber(ctx, district, number)
 }
 
-// admits reports whether a case with the given number can be the target.
-func (t *Target) admits(number store.Number) bool { return t.Named.Count == 0 || t.Named == number }
+// MayHaveArrived returns false only if no case with the given client-chosen key has been transferred into the district.
+// Concurrent calls share one read. It must not be called in a query.
+func (cs *Cases) MayHaveArrived(ctx context.Context, district, key string) (bool, error) {
+	return cs.searcher.MayFind(ctx, district, record.FirstKeySearchText(key))
+}
+
+// Guess says what must be true of a case whose id was chosen without reading the case. The zero Guess admits any case.
+type Guess struct {
+	// Number, unless zero, is the number by which the caller named the case.
+	Number store.Number
+	// IsOpen is set if the caller named the case by its key, because an ended case may have passed its key on.
+	IsOpen bool
+}
+
+func (g Guess) admits(number store.Number, file *casefile.Case) bool {
+	return (g.Number.Count == 0 || g.Number == number) && (!g.IsOpen || !file.Ended())
+}

@@ -35,9 +35,8 @@ type Target struct {
 	Version int
 	// Number is the number of a new child case. It is zero for other new cases, which the store numbers.
 	Number store.Number
-	// Named, unless zero, is the number by which the caller named an existing case. If the case in Key has another
-	// number, the transaction fails with store.ErrNotFound.
-	Named store.Number
+	// Guess makes the transaction fail with store.ErrNotFound if the case in Key is not the one that the caller meant.
+	Guess Guess
 	// Fence is the fencing token of the lease under which background work runs. It is 0 for a caller's command.
 	Fence int64
 	// InTx, if not nil, runs the caller's own SQL in the database transaction that commits an accepted command. It

@@ -171,6 +171,10 @@ func (svc *Service) districtChoices(
 	if err != nil {
 		return nil, err
 	}
+	if transferred != nil && org.Province() == "" { // a transfer stays within a province
+		return nil, nil
+	}
+
 	// Most changes, such as a new version of a procedure, do not affect the choices. A query about the past would
 	// otherwise replay the log of every district that has changed since.
 	all, err := svc.reachableMetadata(ctx, func(today *configlog.Metadata) time.Time {

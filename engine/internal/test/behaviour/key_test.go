@@ -217,3 +217,38 @@ func TestCaseLookupFindsNothingForTooShortIDPrefixPaddedWithHyphens(t *testing.T
 		}
 	}
 }
+
+func TestCommandByKeyReadsNoCaseThatTheEngineHasWritten(t *testing.T) {
+	c := VirtualCity(t)
+	seen := storetest.NewFaulty(c.Store)
+	an := AnotherNode(t, seen, nil).AsOfficer("ward", "an")
+	opened, err := an.OpenCase(t.Context(), keyed("PP-1234567"))
+	Must(t, err)
+
+	seen.Inject(storetest.Fault{})
+	claimed, err := an.Do(t.Context(), "PP-1234567", engine.Command{Event: "pass"})
+	if err != nil || claimed.Case != opened.Case {
+		t.Fatalf("the command went to %q, %v; want %s", claimed.Number, err, opened.Number)
+	}
+	reads := []string{"CaseByNumber", "Load", "Rows", "Journal", "Private", "Search"}
+	if calls := seen.Calls(); slices.ContainsFunc(calls, func(op string) bool { return slices.Contains(reads, op) }) {
+		t.Errorf("the command calls %q, want none of %q", calls, reads)
+	}
+}
+
+func TestCommandByKeyReachesReplacementThatAnotherEngineOpened(t *testing.T) {
+	c := VirtualCity(t)
+	other := AnotherNode(t, c.Store, nil)
+	Must(t, ErrOf(c.AsOfficer("ward", "an").OpenCase(t.Context(), keyed("HS-77"))))
+
+	mustVoid(other, "HS-77", time.Time{})
+	opening := keyed("HS-77")
+	opening.Follows, opening.At = "HS-77", time.Time{}
+	replacement, err := other.AsOfficer("ward", "an").OpenCase(t.Context(), opening)
+	Must(t, err)
+
+	passed, err := c.AsOfficer("ward", "an").Do(t.Context(), "HS-77", engine.Command{Event: "pass"})
+	if err != nil || passed.Case != replacement.Case {
+		t.Errorf("the command went to %q, %v; want %s", passed.Number, err, replacement.Number)
+	}
+}

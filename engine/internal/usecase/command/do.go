@@ -13,17 +13,18 @@ import (
 // Do executes cmd on an existing case, and returns once the command is committed or refused. The ref parameter is the
 // case's id, number or key. Do implements engine.Client.Do.
 func Do(ctx context.Context, scope snapshot.Scope, ref string, cmd Command) (Result, error) {
-	result, err := send(ctx, scope, ref, cmd, executor.guessCase)
-	// An erasure can fail after its entry was committed, and must not be sent twice.
-	if isCommitted := result.Case != ""; !isCommitted && mayBeWrongGuess(ref, err) {
-		return send(ctx, scope, ref, cmd, executor.lookUpCase)
+	finder := &caseFinder{guesses: guessesFor(cmd.Event)}
+	for {
+		result, err := send(ctx, scope, ref, cmd, finder)
+		// An erasure can fail after its entry was committed, and must not be sent twice.
+		if isCommitted := result.Case != ""; isCommitted || !finder.mayBeWrong(err) {
+			return result, err
+		}
 	}
-	return result, err
 }
 
-// send does the work of [Do]: it authenticates the caller, looks up the case with the given function, and executes cmd
-// on that case.
-func send(ctx context.Context, scope snapshot.Scope, ref string, cmd Command, find findFunc) (Result, error) {
+// send does the work of [Do]: it authenticates the caller, looks up the case with finder, and executes cmd on that case.
+func send(ctx context.Context, scope snapshot.Scope, ref string, cmd Command, finder *caseFinder) (Result, error) {
 	ctx, exec, err := begin(ctx, allowOutsideSenders(scope, cmd.Event), apicall.Change)
 	if err != nil {
 		return Result{}, err
@@ -32,7 +33,7 @@ func send(ctx context.Context, scope snapshot.Scope, ref string, cmd Command, fi
 	if err != nil {
 		return Result{}, err
 	}
-	if err := exec.locate(ctx, sub, ref, find); err != nil {
+	if err := exec.locate(ctx, sub, ref, finder); err != nil {
 		return Result{}, err
 	}
 
@@ -85,11 +86,11 @@ func (x executor) newSubmission(ctx context.Context, cmd Command) (*submission, 
 
 // locate looks up the case that ref names, checks that the caller may send commands to it, and sets sub.key. If the
 // caller belongs to another district, it also rewrites the command's actor as "district:id".
-func (x executor) locate(ctx context.Context, sub *submission, ref string, find findFunc) (err error) {
+func (x executor) locate(ctx context.Context, sub *submission, ref string, finder *caseFinder) (err error) {
 	if x.mayBeAuditorsAdmission(sub) {
 		sub.key, sub.cmd.Actor, err = x.findCaseToAdmitTo(ctx, ref)
 	} else {
-		sub.key, sub.guessedFrom, err = find(x, ctx, ref)
+		sub.key, sub.guess, err = finder.find(ctx, x, ref)
 	}
 	if err != nil {
 		return err

@@ -7,15 +7,14 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/apicall/lookup"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/runtime/txn"
 	"github.com/motcua/motcua/engine/store"
 )
-
-// findFunc looks up a case by a reference such as its number, and checks that the caller may send commands to it. If
-// named is not zero, the command must fail unless the case has that number.
-type findFunc func(x executor, ctx context.Context, ref string) (key store.Key, named store.Number, err error)
 
 // FindCaseToChange returns the store key of the case that ref names, after checking that the caller may change cases in
 // its district.
@@ -44,19 +43,75 @@ func mayChangeOwnDistrict(ctx context.Context, call *apicall.Call) bool {
 	return call.Districts.ContinuedBy(ctx, district) == ""
 }
 
-// guessCase is the [findFunc] for the first attempt at a command. It is like [FindCaseToChange], but also takes a
-// shortcut for the number of a case in the client's own district. It does not load the case to see whether it is hidden
-// from the caller, because [executor.prepareFor] checks that.
-func (x executor) guessCase(ctx context.Context, ref string) (store.Key, store.Number, error) {
-	if number, isPlain := plainNumber(ref); isPlain && x.hasOwnNumbers(ctx) {
-		id, err := x.Node.Cases.GuessID(ctx, x.Within, number)
-		if !errors.Is(err, store.ErrNotFound) {
-			return store.Key{District: x.Within, Case: id}, number, errmap.Wrap(err)
+// caseFinder finds the case for one command. It first guesses, which needs few reads or none, and leaves the checks to
+// the transaction. That loads the case anyway, and [executor.prepareFor] then checks whether it is hidden.
+type caseFinder struct {
+	guesses    []guessFunc // those that have not been tried yet
+	hasGuessed bool        // the last result of find was a guess
+}
+
+// guessFunc guesses which case of the client's own district ref names. It returns the zero key if it has no guess.
+type guessFunc func(x executor, ctx context.Context, ref string) (store.Key, txn.Guess, error)
+
+// guessesFor returns the guesses for a command, in the order in which a full lookup tries the kinds of reference.
+func guessesFor(event string) []guessFunc {
+	// A built-in event may read the case before the transaction, and would then use a case that has passed its key on.
+	if event == eventExtend || !journal.BuiltinTitle(event).IsZero() {
+		return []guessFunc{executor.guessByID, executor.guessByNumber}
+	}
+	return []guessFunc{executor.guessByID, executor.guessByNumber, executor.guessByKey}
+}
+
+// find returns the next guess at the case that ref names, or the result of a full lookup if no guess is left. It checks
+// that the caller may send commands to the cases of that district.
+func (f *caseFinder) find(ctx context.Context, x executor, ref string) (store.Key, txn.Guess, error) {
+	f.hasGuessed = false
+	for len(f.guesses) > 0 && mayChangeOwnDistrict(ctx, x.Call) {
+		key, guess, err := f.guesses[0](x, ctx, ref)
+		f.guesses = f.guesses[1:]
+		if err != nil || key != (store.Key{}) {
+			f.hasGuessed = true
+			return key, guess, err
 		}
 	}
 
+	key, err := x.Find.Case(ctx, ref, auth.OpCaseDo)
+	return key, txn.Guess{}, err
+}
+
+// mayBeWrong reports whether a command may have failed with err because of a wrong guess, and should be sent again. For
+// example, a UUID can be the caller's own key for a case (Opening.Key) instead of its id. Only the full lookup reports
+// a hidden or damaged case in the words that the caller used.
+func (f *caseFinder) mayBeWrong(err error) bool {
+	return f.hasGuessed && (errors.Is(err, errs.ErrNotFound) || errors.Is(err, errs.ErrCorrupt))
+}
+
+func (x executor) guessByID(ctx context.Context, ref string) (store.Key, txn.Guess, error) {
+	if uuid.Validate(ref) != nil {
+		return store.Key{}, txn.Guess{}, nil
+	}
 	key, err := FindCaseToChange(ctx, x.Call, ref)
-	return key, store.Number{}, err
+	return key, txn.Guess{}, err
+}
+
+func (x executor) guessByNumber(ctx context.Context, ref string) (store.Key, txn.Guess, error) {
+	number, isPlain := plainNumber(ref)
+	if !isPlain || !x.hasOneLog(ctx) {
+		return store.Key{}, txn.Guess{}, nil
+	}
+	id, err := x.Node.Cases.GuessID(ctx, x.Within, number)
+	if errors.Is(err, store.ErrNotFound) {
+		return store.Key{}, txn.Guess{}, nil
+	}
+	return store.Key{District: x.Within, Case: id}, txn.Guess{Number: number}, errmap.Wrap(err)
+}
+
+func (x executor) guessByKey(ctx context.Context, ref string) (store.Key, txn.Guess, error) {
+	if !x.hasOneLog(ctx) {
+		return store.Key{}, txn.Guess{}, nil
+	}
+	key, err := x.Find.FirstKeyHolder(ctx, ref)
+	return key, txn.Guess{IsOpen: true}, err
 }
 
 // plainNumber parses ref as a case number. It returns false for the number of a child case, which the store does not
@@ -64,34 +119,12 @@ func (x executor) guessCase(ctx context.Context, ref string) (store.Key, store.N
 func plainNumber(ref string) (store.Number, bool) {
 	number, isNumber := store.ParseNumber(ref)
 	_, _, isChild := number.Parent()
-	return number, isNumber && !isChild && !number.IsConfidential()
+	return number, isNumber && lookup.MayBeNumber(ref) && !isChild && !number.IsConfidential()
 }
 
-// hasOwnNumbers reports whether the caller may change the cases of the client's district, and a number names at most
-// one of them. Districts that were merged may have issued the same numbers.
-func (x executor) hasOwnNumbers(ctx context.Context) bool {
-	if !mayChangeOwnDistrict(ctx, x.Call) {
-		return false
-	}
+// hasOneLog reports whether no district has been merged into the client's. Districts that were merged may have used the
+// same numbers and keys.
+func (x executor) hasOneLog(ctx context.Context) bool {
 	logs, err := x.Districts.Logs(ctx, x.Within)
 	return err == nil && len(logs) == 1
-}
-
-// lookUpCase is the [findFunc] that takes no shortcut. It finds a case by its id, number or key (Opening.Key).
-func (x executor) lookUpCase(ctx context.Context, ref string) (store.Key, store.Number, error) {
-	key, err := x.Find.Case(ctx, ref, auth.OpCaseDo)
-	return key, store.Number{}, err
-}
-
-// mayBeWrongGuess reports whether a command may have failed because of a shortcut in [executor.guessCase], and should
-// be sent again without it. For example, a UUID can be the caller's own key for a case (Opening.Key) instead of its id.
-// Only the full lookup reports a hidden or damaged case by the number that the caller gave.
-func mayBeWrongGuess(ref string, err error) bool {
-	if err == nil {
-		return false
-	}
-	if _, isPlain := plainNumber(ref); isPlain {
-		return errors.Is(err, errs.ErrNotFound) || errors.Is(err, errs.ErrCorrupt)
-	}
-	return errors.Is(err, errs.ErrNotFound) && uuid.Validate(ref) == nil
 }

@@ -53,8 +53,8 @@ type submission struct {
 	now      time.Time
 	key      store.Key // the case, and the district that stores it
 	random   io.Reader // the source of salts and new IDs
-	// guessedFrom is the number from which key was guessed, or zero; see txn.Target.Named.
-	guessedFrom store.Number
+	// guess says what the transaction must check if key was guessed.
+	guess txn.Guess
 	// isFromOutside is true if the applicant sent the command personally. It is false if the operator only named the
 	// applicant as the actor.
 	isFromOutside bool
@@ -321,7 +321,7 @@ func (s *submission) addFieldError(key string, fieldErr i18n.Text) {
 // target identifies the case that must be loaded to execute the submitted command. If the command opens a new case, the
 // result also carries a blank case to start from, and the procedure and version to use.
 func (s *submission) target() txn.Target {
-	target := txn.Target{Key: s.key, At: s.now, Named: s.guessedFrom, InTx: s.cmd.inTxFor(s.key)}
+	target := txn.Target{Key: s.key, At: s.now, Guess: s.guess, InTx: s.cmd.inTxFor(s.key)}
 	if s.newCase != nil {
 		target.Open = s.newCase
 		target.Procedure = s.opening.Procedure
