@@ -26,7 +26,8 @@ func benchCmd(app *cli.App) *cobra.Command {
 			"server are used; PostgreSQL must be\ninstalled. With --db postgres://…, that database is measured, " +
 			"and must be empty.\n\nWith --http, only transitions through motcua serve are measured, with 4 callers, unless you " +
 			"also give\n--districts or --callers.\n\nWith --reads, every page, every GET route of the API and every " +
-			"command that only reads is measured on\nSQLite, with 5 and 50 weeks of cases, 3 and 130 wards, and backlogs of 2,000 and 20,000 cases.\n" +
+			"command that only reads is measured on\nSQLite, with 5 and 50 weeks of cases, 3 and 130 wards, and backlogs of " +
+			"2,000 and 20,000 cases.\n" +
 			"The report gives processor time, memory and their growth, the worst first. This needs Linux."),
 		Example: "  motcua-lab bench\n" +
 			"  motcua-lab bench --store postgres --districts 20 --time 5s --json\n" +
