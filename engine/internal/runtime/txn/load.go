@@ -35,7 +35,8 @@ func (cs *Cases) load(ctx context.Context, target *Target, mustRead bool) (*Load
 	}
 
 	if !mustRead {
-		if written, isCached := cs.written.Get(target.Key); isCached && target.Guess.admits(written.number, written.file) {
+		written, isCached := cs.written.Get(target.Key)
+		if isCached && target.Guess.admits(written.number, written.file) {
 			return cs.cachedCase(ctx, target, configLog, written)
 		}
 		if target.Open != nil {

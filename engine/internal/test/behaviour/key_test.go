@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
+	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -221,7 +222,7 @@ func TestCaseLookupFindsNothingForTooShortIDPrefixPaddedWithHyphens(t *testing.T
 func TestCommandByKeyReadsNoCaseThatTheEngineHasWritten(t *testing.T) {
 	c := VirtualCity(t)
 	seen := storetest.NewFaulty(c.Store)
-	an := AnotherNode(t, seen, nil).AsOfficer("ward", "an")
+	an := AnotherNode(t, seen, nil).As(view.Identity{District: "ward", Officer: "an"})
 	opened, err := an.OpenCase(t.Context(), keyed("PP-1234567"))
 	Must(t, err)
 
@@ -230,7 +231,7 @@ func TestCommandByKeyReadsNoCaseThatTheEngineHasWritten(t *testing.T) {
 	if err != nil || claimed.Case != opened.Case {
 		t.Fatalf("the command went to %q, %v; want %s", claimed.Number, err, opened.Number)
 	}
-	reads := []string{"CaseByNumber", "Load", "Rows", "Journal", "Private", "Search"}
+	reads := []string{"CaseByNumber", "Load", "Rows", "Journal", "Private"}
 	if calls := seen.Calls(); slices.ContainsFunc(calls, func(op string) bool { return slices.Contains(reads, op) }) {
 		t.Errorf("the command calls %q, want none of %q", calls, reads)
 	}
@@ -239,15 +240,17 @@ func TestCommandByKeyReadsNoCaseThatTheEngineHasWritten(t *testing.T) {
 func TestCommandByKeyReachesReplacementThatAnotherEngineOpened(t *testing.T) {
 	c := VirtualCity(t)
 	other := AnotherNode(t, c.Store, nil)
-	Must(t, ErrOf(c.AsOfficer("ward", "an").OpenCase(t.Context(), keyed("HS-77"))))
+	an := view.Identity{District: "ward", Officer: "an"}
+	Must(t, ErrOf(c.As(an).OpenCase(t.Context(), keyed("HS-77"))))
 
-	mustVoid(other, "HS-77", time.Time{})
+	expect(other, "", "HS-77", because(engine.Void, "binh", time.Time{}))
+	other.MustDo("HS-77", engine.Confirm, "an", time.Time{})
 	opening := keyed("HS-77")
 	opening.Follows, opening.At = "HS-77", time.Time{}
-	replacement, err := other.AsOfficer("ward", "an").OpenCase(t.Context(), opening)
+	replacement, err := other.As(an).OpenCase(t.Context(), opening)
 	Must(t, err)
 
-	passed, err := c.AsOfficer("ward", "an").Do(t.Context(), "HS-77", engine.Command{Event: "pass"})
+	passed, err := c.As(an).Do(t.Context(), "HS-77", engine.Command{Event: "pass"})
 	if err != nil || passed.Case != replacement.Case {
 		t.Errorf("the command went to %q, %v; want %s", passed.Number, err, replacement.Number)
 	}

@@ -23,7 +23,7 @@ func Do(ctx context.Context, scope snapshot.Scope, ref string, cmd Command) (Res
 	}
 }
 
-// send does the work of [Do]: it authenticates the caller, looks up the case with finder, and executes cmd on that case.
+// send does the work of [Do]: it authenticates the caller, looks up the case with finder, and executes cmd on it.
 func send(ctx context.Context, scope snapshot.Scope, ref string, cmd Command, finder *caseFinder) (Result, error) {
 	ctx, exec, err := begin(ctx, allowOutsideSenders(scope, cmd.Event), apicall.Change)
 	if err != nil {
