@@ -34,6 +34,8 @@ type search struct {
 	// these findings to avoid reporting the same delay again.
 	loops []Finding
 	times *attribution.Breakdown // cached by breakdown
+	// getTimes, if not nil, supplies times; see [Search].
+	getTimes func() *attribution.Breakdown
 
 	allPasses attribution.Passes // cached by passes
 	hasPasses bool
@@ -52,7 +54,11 @@ func (s *search) isObserved() bool { return s.Machine == nil }
 // breakdown returns the case's time breakdown, which shows who used how much time. It is computed on first use, because
 // most cases never need it.
 func (s *search) breakdown() *attribution.Breakdown {
-	if s.times == nil {
+	switch {
+	case s.times != nil:
+	case s.getTimes != nil:
+		s.times = s.getTimes()
+	default:
 		s.times = attribution.Of(s.History)
 	}
 	return s.times

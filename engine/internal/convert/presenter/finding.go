@@ -23,7 +23,7 @@ import (
 // such as buck-passing or a long delay. The result is cached in c. c.History must be loaded.
 func (c *Case) Found() []finding.Finding {
 	if !c.hasFound {
-		c.setFound(finding.Find(c.ConfigLog, c.History))
+		c.setFound(c.search().Find())
 	}
 	return c.found
 }
@@ -31,9 +31,23 @@ func (c *Case) Found() []finding.Finding {
 // FoundExpires returns the time from which the result of [Case.Found] could change without a new entry, or zero if
 // there is none; see [finding.FindWithNext]. Call it before Found, which then need not search again.
 func (c *Case) FoundExpires() time.Time {
-	found, next := finding.FindWithNext(c.ConfigLog, c.History)
+	found, next := c.search().FindWithNext()
 	c.setFound(found)
 	return next
+}
+
+func (c *Case) search() finding.Search {
+	return finding.Search{ConfigLog: c.ConfigLog, History: c.History, Breakdown: c.Breakdown}
+}
+
+// Later returns the case as it will be at a later time, if it gets no entry. That time must be before the result of
+// [history.History.Wake]. The result has the findings of c, which hold until [Case.FoundExpires].
+func (c *Case) Later(at time.Time) *Case {
+	later, history := *c, *c.History
+	later.Now, history.Until = at, at
+	later.History = &history
+	later.breakdown = nil
+	return &later
 }
 
 func (c *Case) setFound(found []finding.Finding) {

@@ -357,7 +357,11 @@ func (s *Summariser) provisionalSummary(
 func (b *builder) summaryOf(ctx context.Context, c *pageCase) (store.Summary, error) {
 	state, file, hist := b.state, c.file, c.history
 	now := hist.Until
-	findings, nextFinding := finding.FindWithNext(state, hist)
+	var times *attribution.Breakdown
+	findings, nextFinding := finding.Search{ConfigLog: state, History: hist, Breakdown: func() *attribution.Breakdown {
+		times = attribution.Of(hist)
+		return times
+	}}.FindWithNext()
 	// If a new finding cannot be reported, give up. The stored summary then stays outdated, so the case is tried again.
 	if err := b.announce(ctx, c, findings); err != nil {
 		return store.Summary{}, err
@@ -370,7 +374,9 @@ func (b *builder) summaryOf(ctx context.Context, c *pageCase) (store.Summary, er
 		return store.Summary{}, err
 	}
 
-	times := attribution.ForTotals(hist)
+	if times == nil {
+		times = attribution.ForTotals(hist)
+	}
 	row, err := record.FullSummary(state, hist.Machine, file, hist, times, findings, replacement)
 	if err != nil {
 		return store.Summary{}, err
