@@ -156,6 +156,21 @@ func TestTimelineSVGMatchesGoldenFiles(t *testing.T) {
 	}
 }
 
+// Placing the labels used to take time in proportion to the cube of the returns.
+func TestTimelineOfHundredsOfReturnsAtOneInstantIsDrawn(t *testing.T) {
+	j := newJourney(national(t), "Một cửa", "Tư pháp")
+	j.hold(0, workday, "Tiếp nhận")
+	for i := range 1000 {
+		j.Segments = append(j.Segments, view.TimelineSegment{
+			Lane: (i + 1) % 2, Kind: view.SegmentHeld, From: j.Now, To: j.Now, Returned: i%2 == 1,
+		})
+	}
+	j.hold(1, workday, "Thẩm định")
+	if svg := render.Timeline(&j.Timeline, j.cal, render.WideTimeline, i18n.VI); !strings.HasSuffix(svg, "</svg>") {
+		t.Errorf("the drawing is %.100q", svg)
+	}
+}
+
 func TestTimelineFactsListHoursPerUnitReturnsDueDateAndEachStepAsText(t *testing.T) {
 	j := loop(national(t))
 	facts := render.TimelineFacts(&j.Timeline, j.cal, i18n.EN)

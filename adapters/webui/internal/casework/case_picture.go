@@ -27,14 +27,14 @@ func newPicture(req *ui.Request, c *view.CaseDetail) *picture {
 }
 
 // DrawPicture draws the timeline chart of c as SVG, once for wide screens and once for phones. It returns nil if there
-// is nothing to draw.
+// is nothing to draw, or the browser has gone.
 //
 // Each bar links to entryURL followed by the number of the bar's journal entry. If entryURL is "", the bars have no
 // links.
 func DrawPicture(req *ui.Request, c *view.CaseDetail, entryURL string) *picture {
 	timeline := c.Timeline
 	timeline.EntryURL = entryURL
-	if len(timeline.Segments) == 0 {
+	if len(timeline.Segments) == 0 || req.R.Context().Err() != nil {
 		return nil
 	}
 
