@@ -94,7 +94,7 @@ func (e *Engine) runTask(
 		refusedAt int64   // the case's Seq at that time
 	)
 	for run := 0; ; run++ {
-		current, err := client.Case(ctx, attempt.Case.String())
+		current, err := e.tasks.ReadCase(ctx, client.scope(), attempt.Case)
 		if err != nil {
 			return false, err
 		}

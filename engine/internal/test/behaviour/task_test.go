@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -386,5 +387,39 @@ func TestRetryRejectsUnknownName(t *testing.T) {
 		if err := c.Retry(t.Context(), name); !errors.Is(err, want) {
 			t.Errorf("Retry(%q) = %v, want %v", name, err, want)
 		}
+	}
+}
+
+// taskReads is a store that counts the reads of single tasks and dead letters.
+type taskReads struct {
+	store.Store
+	n atomic.Int64
+}
+
+func (s *taskReads) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
+	if kind == "task" || kind == "dead-letter" {
+		s.n.Add(1)
+	}
+	return s.Store.Item(ctx, kind, district, name)
+}
+
+func TestTaskThatSucceedsIsQueuedAndDeletedWithoutBeingRead(t *testing.T) {
+	s := &taskReads{Store: memory.New(memory.Config{Virtual: true})}
+	c := CityWith(t, engine.Config{Store: s}, threeAttempts)
+	id := c.Open("").Case
+	c.MustDo(id, "verify", "an", Monday)
+	ward := c.Operator().InDistrict("ward")
+
+	Must(t, c.Work(t.Context(), "registry", func(ctx context.Context, got view.CaseDetail) (engine.Command, error) {
+		if want, err := ward.Case(ctx, id); err != nil || got.ETag != want.ETag || !reflect.DeepEqual(got.Next, want.Next) {
+			t.Errorf("the worker gets %+v, want %+v, %v", got, want, err)
+		}
+		return found, nil
+	}))
+	Must(t, c.RunOnce(t.Context()))
+
+	left, err := c.Store.Items(t.Context(), "task", "ward")
+	if Must(t, err); lastEvent(c, id) != "found" || len(left) > 0 || s.n.Load() > 0 {
+		t.Errorf("after %s, %d tasks are left, and %d were read", lastEvent(c, id), len(left), s.n.Load())
 	}
 }

@@ -31,18 +31,31 @@ func Case(ctx context.Context, scope snapshot.Scope, ref string) (doc view.CaseD
 	if err != nil {
 		return view.CaseDetail{}, err
 	}
-	key, err := call.Find.Case(ctx, ref, auth.OpCaseShow)
+	return call.findDetail(ctx, ref)
+}
+
+// CaseFrom is like [Case], but reads the case from the given store.
+func CaseFrom(ctx context.Context, scope snapshot.Scope, from store.Store, ref string) (view.CaseDetail, error) {
+	ctx, call, err := apicall.BeginOver(ctx, scope.WithOutsiders().WithDesks(), from)
+	if err != nil {
+		return view.CaseDetail{}, err
+	}
+	return reader{call}.findDetail(ctx, ref)
+}
+
+func (c reader) findDetail(ctx context.Context, ref string) (view.CaseDetail, error) {
+	key, err := c.Find.Case(ctx, ref, auth.OpCaseShow)
 	if err != nil {
 		return view.CaseDetail{}, err
 	}
 
-	doc, err = call.caseDetail(ctx, key)
+	doc, err := c.caseDetail(ctx, key)
 	if err != nil {
 		// If the case is damaged, add its number to the error, provided that the caller may know the number.
-		return view.CaseDetail{}, call.Rights.NameDamaged(ctx, err)
+		return view.CaseDetail{}, c.Rights.NameDamaged(ctx, err)
 	}
 
-	doc.AsOf, err = call.Read.AsOf(ctx, key.District)
+	doc.AsOf, err = c.Read.AsOf(ctx, key.District)
 	if err != nil {
 		return view.CaseDetail{}, err
 	}
@@ -69,6 +82,9 @@ func (c reader) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDet
 	}
 	described.EarlierCases = c.readChain(ctx, described.File)
 	described.Places = c.placeTitles(ctx, described)
+	if err := ctx.Err(); err != nil { // what follows reads little, but takes long for a long journal
+		return doc, errmap.Wrap(err)
+	}
 	doc = described.Detail()
 
 	described.Derive(presenter.PartActions, func() { doc.Next, err = command.NextTransitions(ctx, c.Call, described) })

@@ -15,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/internal/lib/concurrent"
 	"github.com/motcua/motcua/engine/internal/runtime/subscription"
-	"github.com/motcua/motcua/engine/internal/usecase/query"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -175,7 +174,7 @@ func (q *Queue) leaseOne(
 		return view.TaskLease{}, err
 	}
 
-	doc, err := query.Case(ctx, scope, s.Case.String())
+	doc, err := q.ReadCase(ctx, scope, s.Case)
 	isWaiting := doc.Task == s.Name && doc.WaitsFor == view.WaitsForProgram // a payment may name the same task
 	if err == nil && isWaiting && doc.Seq >= s.Seq {
 		return view.TaskLease{Lease: s.describe(), Case: doc}, nil

@@ -10,6 +10,7 @@
 package task
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"slices"
@@ -17,26 +18,35 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/internal/convert/namematch"
+	"github.com/motcua/motcua/engine/internal/lib/cache"
 	"github.com/motcua/motcua/engine/internal/lib/concurrent"
 	"github.com/motcua/motcua/engine/internal/runtime/subscription"
 	"github.com/motcua/motcua/engine/internal/storage/batch"
 	"github.com/motcua/motcua/engine/internal/storage/kv"
+	"github.com/motcua/motcua/engine/internal/usecase/query"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Queue is one engine's access to the queued tasks of all districts. It is safe for concurrent use.
 type Queue struct {
 	eng     *apicall.Engine
 	swapper *batch.Swapper
-	opened  time.Time         // by the system clock
-	wakeup  concurrent.Signal // tells Run that there is a new worker
+	reader  *batch.Reader
+	// saved holds what this engine last stored for a task. It is only a guess; see [Queue.updateFrom].
+	saved  *cache.Recent[taskKey, []byte]
+	opened time.Time         // by the system clock
+	wakeup concurrent.Signal // tells Run that there is a new worker
 
 	// isIdle is true if the last scan found no tasks, so that an engine without workers can scan rarely.
 	isIdle atomic.Bool
@@ -49,17 +59,33 @@ type Queue struct {
 	offers  map[offerKey]*backlog
 }
 
+// taskKey identifies the task of one case.
+type taskKey struct {
+	name string
+	store.Key
+}
+
+// savedGeneration limits Queue.saved, which needs to hold only the tasks that are running.
+const savedGeneration = 10_000
+
 // NewQueue returns the queue of eng.
 func NewQueue(eng *apicall.Engine) *Queue {
 	return &Queue{
 		eng:     eng,
 		swapper: batch.NewSwapper(eng.Store),
+		reader:  batch.NewReader(eng.Node.Cases.Reader()),
+		saved:   cache.NewRecent[taskKey, []byte](savedGeneration),
 		opened:  eng.Config.Now(),
 		wakeup:  concurrent.NewSignal(),
 		feeds:   map[string]*subscription.Subscription{},
 		workers: map[string]*worker{},
 		offers:  map[offerKey]*backlog{},
 	}
+}
+
+// ReadCase returns a case for its worker, as engine.Client.Case does. Concurrent calls share their reads.
+func (q *Queue) ReadCase(ctx context.Context, scope snapshot.Scope, id uuid.UUID) (view.CaseDetail, error) {
+	return query.CaseFrom(ctx, scope, q.reader, id.String())
 }
 
 // Check verifies the name of a task before a worker is given its cases.
@@ -142,7 +168,9 @@ func concernsTask(entry *journal.Entry) bool {
 // changed. [step.grant] still keeps to the state's "retry_after".
 func (q *Queue) enqueue(ctx context.Context, name string, d subscription.Delivery) error {
 	mayBeRejected := false
-	s, err := q.update(ctx, name, store.Key{District: d.District, Case: d.Case}, func(s *step) error {
+	key := taskKey{name, store.Key{District: d.District, Case: d.Case}}
+	guess, _ := q.saved.Get(key)
+	s, err := q.updateFrom(ctx, key, &guess, func(s *step) error {
 		mayBeRejected = s.Stored == nil || s.Failures > 0 // saves a read after a task that succeeded at once
 		isRepeat := d.Seq <= s.Seq
 		s.Seq = max(s.Seq, d.Seq)
@@ -175,6 +203,13 @@ func (q *Queue) enqueue(ctx context.Context, name string, d subscription.Deliver
 
 func (q *Queue) dropRejection(ctx context.Context, t *subscription.Task) error {
 	letter := subscription.DeadLetter{Subscription: subscription.TaskPrefix + t.Name, Case: t.Case}
+
+	// Most tasks have never been rejected, and concurrent calls can share the read that shows it.
+	rejecters, err := kv.Rejecter.Items(ctx, q.reader, t.District)
+	isOwn := func(item store.Item) bool { return item.Name == letter.Subscription }
+	if err != nil || !slices.ContainsFunc(rejecters, isOwn) {
+		return err
+	}
 	return subscription.DropDeadLetter(ctx, q.eng.Store, t.District, letter)
 }
 
@@ -200,22 +235,17 @@ func (q *Queue) Retry(ctx context.Context, name string) error {
 // update reads the named task of a case, lets change modify it, and saves it. If another engine was faster, update
 // starts again. The task is new if the store has none, and is then saved only if the case waits for it.
 func (q *Queue) update(ctx context.Context, name string, key store.Key, change func(*step) error) (*step, error) {
-	for {
-		t := subscription.Task{Name: name, District: key.District, Case: key.Case}
-		value, err := kv.Task.Bytes(ctx, q.eng.Store, t.District, t.ItemName())
+	return q.updateFrom(ctx, taskKey{name, key}, nil, change)
+}
+
+// updateFrom is like update. If guess is not nil, it first assumes that the stored task is *guess, or absent if that is
+// nil. The compare-and-swap then checks the guess, which saves a read.
+func (q *Queue) updateFrom(ctx context.Context, key taskKey, guess *[]byte, change func(*step) error) (*step, error) {
+	for ; ; guess = nil {
+		t, err := q.read(ctx, key, guess)
 		if err != nil {
 			return nil, err
 		}
-		if value != nil {
-			item := kv.Task.Item(t.ItemName(), value)
-			item.District = t.District
-			decoded, err := subscription.DecodeTasks([]store.Item{item})
-			if err != nil {
-				return nil, err
-			}
-			t = decoded[0]
-		}
-
 		s, err := q.begin(ctx, t)
 		if err != nil {
 			return nil, err
@@ -223,11 +253,36 @@ func (q *Queue) update(ctx context.Context, name string, key store.Key, change f
 		if err := change(s); err != nil {
 			return nil, err
 		}
+
 		isSaved, err := q.save(ctx, s)
-		if isSaved || err != nil {
+		isUnchecked := guess != nil && bytes.Equal(s.Stored, *guess) // there was nothing to swap
+		if (isSaved && !isUnchecked) || err != nil {
 			return s, err
 		}
 	}
+}
+
+// read returns the stored task, or a new one. If value is not nil, it is used instead of what the store has.
+func (q *Queue) read(ctx context.Context, key taskKey, value *[]byte) (subscription.Task, error) {
+	t := subscription.Task{Name: key.name, District: key.District, Case: key.Case}
+	if value == nil {
+		stored, err := kv.Task.Bytes(ctx, q.eng.Store, t.District, t.ItemName())
+		if err != nil {
+			return t, err
+		}
+		value = &stored
+	}
+	if *value == nil {
+		return t, nil
+	}
+
+	item := kv.Task.Item(t.ItemName(), *value)
+	item.District = t.District
+	decoded, err := subscription.DecodeTasks([]store.Item{item})
+	if err != nil {
+		return t, err
+	}
+	return decoded[0], nil
 }
 
 // backlog holds the tasks that were due when they were read, in the order in which to run them. Another worker may

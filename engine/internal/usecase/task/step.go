@@ -128,6 +128,9 @@ func (q *Queue) save(ctx context.Context, s *step) (bool, error) {
 		return false, err
 	}
 	s.Stored = item.Value
+	if isSaved {
+		q.saved.Put(taskKey{s.Name, s.Key()}, item.Value, 1)
+	}
 	return isSaved, nil
 }
 
