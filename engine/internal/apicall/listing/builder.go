@@ -101,7 +101,7 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 	}
 
 	// The store cannot sort by urgency, only by due date. The two orders differ for cases that are past a deadline, so
-	// load those cases and sort them here.
+	// sort those cases here.
 	if b.query.Order == view.ByUrgency {
 		for _, stream := range b.streams {
 			if err := b.collectPastDeadline(ctx, stream); err != nil {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"reflect"
 
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -41,13 +43,60 @@ func (l *Lister) Count(ctx context.Context, district string, q view.Query) (*int
 	return new(b.counted + loaded), nil
 }
 
-// isDecidedBySummary reports whether q has only filters that an up-to-date summary decides exactly.
+// isDecidedBySummary reports whether q has only filters that the streams or [builder.judgeSummary] apply exactly.
 func isDecidedBySummary(q view.Query) bool {
 	return reflect.DeepEqual(q, view.Query{
 		Open: q.Open, Ended: q.Ended, Procedure: q.Procedure, State: q.State, Unit: q.Unit, Officer: q.Officer,
-		Opened: q.Opened, Changed: q.Changed,
-		Report: view.ReportFilter{States: q.Report.States, SubUnits: q.Report.SubUnits},
+		Opened: q.Opened, Changed: q.Changed, AnyOverdue: q.AnyOverdue, ResultOverdue: q.ResultOverdue,
+		Report: view.ReportFilter{
+			States: q.Report.States, SubUnits: q.Report.SubUnits, Pending: q.Report.Pending,
+			StepLate:   q.Report.StepLate && q.Officer == "", // an officer is not late for an earlier turn
+			ReceivedIn: q.Report.ReceivedIn, OnTimeIn: q.Report.OnTimeIn,
+			PostponedIn: q.Report.PostponedIn, MissedIn: q.Report.MissedIn,
+		},
 	})
+}
+
+// judgeSummary reports whether a case that a stream includes passes the filters on lateness, results and periods.
+// isSure is false if the case must be loaded to tell. edition is that of an up-to-date summary.
+func (b *builder) judgeSummary(summary *store.Summary, edition int64) (matches, isSure bool) {
+	q := b.query
+	if !q.AnyOverdue && !AsksForFigure(q) {
+		return true, true
+	}
+	isExpired := !summary.RefreshAt.IsZero() && !summary.RefreshAt.After(b.At)
+	if summary.Edition != edition || (isExpired && needsJournal(q)) {
+		return false, false
+	}
+
+	if q.AnyOverdue || q.ResultOverdue || q.Report.StepLate || q.Report.Pending {
+		row, isTrusted := record.WorklistRowOf(summary)
+		if !isTrusted || !rowMatches(q, row) {
+			return false, isTrusted
+		}
+	}
+	if !asksForCount(q) {
+		return true, true
+	}
+
+	// No period splits a week of the stored days. Whether a voided case counts depends on its replacement.
+	days, isKnown := record.StoredDays(summary)
+	matches = b.receivedIn.admits(days.Received) && b.onTimeIn.admits(days.OnTime) &&
+		b.postponedIn.admits(days.Postponed) && b.missedIn.admits(days.Missed)
+	return matches, isKnown && summary.Outcome != string(procedure.Cancelled)
+}
+
+// rowMatches is like [builder.matchesItem] for the filters that the summary of an open case decides by its row.
+func rowMatches(q *view.Query, row *record.WorklistRow) bool {
+	switch {
+	case q.AnyOverdue && !row.IsLate, q.ResultOverdue && !row.IsOverdue:
+		return false
+	case q.Report.StepLate && (!row.IsLate || row.IsOverdue):
+		return false
+	case asksForWorkload(q) && row.WaitsFor != "":
+		return false
+	}
+	return !q.Report.Pending || !row.IsResolved
 }
 
 // countInStreams makes the streams add to b.counted, instead of yielding them, the cases whose summaries show that the
@@ -62,13 +111,22 @@ func (b *builder) countInStreams(ctx context.Context) error {
 			continue
 		}
 
+		district, err := b.District(ctx, stream.District)
+		if err != nil {
+			return err
+		}
+
+		edition := record.SummaryEdition(district.ConfigLog)
 		stream.count = func(summary *store.Summary) bool {
 			isCovered := b.Who.Service == nil || b.Who.Covers(summary.Procedure, false)
-			isCounted := isCovered && !summary.Group().IsConfidential()
-			if isCounted {
+			if !isCovered || summary.Group().IsConfidential() {
+				return false
+			}
+			matches, isSure := b.judgeSummary(summary, edition)
+			if matches && isSure {
 				b.counted++
 			}
-			return isCounted
+			return isSure
 		}
 	}
 	return nil

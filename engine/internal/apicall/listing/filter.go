@@ -84,15 +84,18 @@ func (b *builder) matchesQuery(item *Item) bool {
 		return false
 	}
 
-	// The overview report does not count a case against its unit or officer while the case waits for somebody else.
-	// Omit such a case here too, so that the list agrees with the report.
-	asksForWorkload := q.Report.Pending && q.Report.WaitsFor == "" && (q.Unit != "" || q.Officer != "")
-	if asksForWorkload && c.WaitsFor != "" {
+	if asksForWorkload(q) && c.WaitsFor != "" {
 		return false
 	}
 
 	return q.EarliestDue.Contains(presenter.Deref(c.EarliestDue)) &&
 		q.Opened.Contains(c.Opened) && q.Changed.Contains(c.At)
+}
+
+// asksForWorkload reports whether q lists the pending cases of a unit or an officer. Like the overview report, such a
+// list omits a case while it waits for somebody else.
+func asksForWorkload(q *view.Query) bool {
+	return q.Report.Pending && q.Report.WaitsFor == "" && (q.Unit != "" || q.Officer != "")
 }
 
 // fits reports whether got passes a filter with the value want. An empty filter accepts everything.

@@ -2,6 +2,7 @@ package listing
 
 import (
 	"context"
+	"slices"
 
 	"github.com/google/uuid"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -164,8 +166,8 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 
 // collectPastDeadline prepares a stream of cases for sorting by urgency. The store can sort only by due date, which
 // gives the right order for cases that have missed no deadline. The urgency of the other cases depends on which
-// deadline they missed. collectPastDeadline removes those cases from the stream, and loads them into b.loaded to be
-// sorted there.
+// deadline they missed. collectPastDeadline moves those cases to a stream of their own, which it sorts by their
+// summaries. If a summary cannot tell, it loads the case into b.loaded instead.
 func (b *builder) collectPastDeadline(ctx context.Context, stream *summaryStream) error {
 	if stream.Status == store.Ended { // the summary of an ended case has no deadline
 		return nil
@@ -179,18 +181,27 @@ func (b *builder) collectPastDeadline(ctx context.Context, stream *summaryStream
 	late.Late = b.At
 
 	var ids []uuid.UUID
+	urgent := &summaryStream{SummaryQuery: stream.SummaryQuery, workload: stream.workload}
 	for _, filter := range []store.SummaryQuery{pastDue, late} {
 		for summary, err := range store.AllSummaries(ctx, b.Store, filter) {
 			if err != nil {
 				return errmap.Wrap(err)
 			}
 			// Marking a case as loaded takes it out of the stream, and keeps the second query from adding it again.
-			if stream.includes(&summary) {
-				stream.loaded[summary.Case] = true
+			if !stream.includes(&summary) {
+				continue
+			}
+			stream.loaded[summary.Case] = true
+			switch place, isKnown := urgencyOf(stream.District, &summary); {
+			case !isKnown || b.query.Text != "": // a search ranks its cases after loading them
 				ids = append(ids, summary.Case)
+			case b.after == nil || b.follows(*b.after, place):
+				urgent.positions = append(urgent.positions, place)
 			}
 		}
 	}
+	slices.SortFunc(urgent.positions, b.compare)
+	b.streams = append(b.streams, urgent)
 
 	firstNew := len(b.loaded)
 	if err := b.collectByID(ctx, stream.District, ids); err != nil {
@@ -201,4 +212,15 @@ func (b *builder) collectPastDeadline(ctx context.Context, stream *summaryStream
 		b.loaded[i].workload = stream.workload
 	}
 	return nil
+}
+
+// urgencyOf is like [builder.positionOf] in a list by urgency, for the summary of an open case in the given district.
+// isKnown is false if the summary cannot tell, as for a confidential case.
+func urgencyOf(district string, summary *store.Summary) (p position, isKnown bool) {
+	row, isTrusted := record.WorklistRowOf(summary)
+	p = position{at: row.Limit, log: district, id: summary.Case.String(), isOverdue: row.IsOverdue}
+	if row.IsOverdue {
+		p.at = row.ResultDue
+	}
+	return p, isTrusted && summary.Outcome == "" && !summary.Group().IsConfidential()
 }

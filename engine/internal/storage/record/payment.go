@@ -1,7 +1,6 @@
 package record
 
 import (
-	"encoding/json"
 	"slices"
 	"time"
 
@@ -9,28 +8,18 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// setPaymentTimes adds [WorklistRow.Paid] to the summary of a case that concerns the book of fees, even if the case has
-// ended.
-func setPaymentTimes(summary *store.Summary, h *history.History) error {
-	unsettled, isUnsettled := h.UnsettledFee()
-	if (len(h.Payments()) == 0 && !isUnsettled) || summary.Group().IsConfidential() {
-		return nil
-	}
-
-	row, _ := WorklistRowOf(summary) // empty for an ended case
+// paymentTimes returns the value for [WorklistRow.Paid].
+func paymentTimes(h *history.History) (paid []time.Time) {
 	for _, payment := range h.Payments() {
 		for _, at := range payment.Times() {
-			row.Paid = append(row.Paid, at.UTC())
+			paid = append(paid, at.UTC())
 		}
 	}
-	if isUnsettled {
-		row.Paid = append(row.Paid, unsettled.HandedOver.UTC())
+	if unsettled, isUnsettled := h.UnsettledFee(); isUnsettled {
+		paid = append(paid, unsettled.HandedOver.UTC())
 	}
-	slices.SortFunc(row.Paid, time.Time.Compare)
-
-	text, err := json.Marshal(row)
-	summary.WorklistRow = string(text)
-	return err
+	slices.SortFunc(paid, time.Time.Compare)
+	return paid
 }
 
 // MayHavePaymentIn reports whether a case's summary leaves it possible that the case has, or once had, a payment in

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -25,7 +26,8 @@ type WorklistRow struct {
 	IsUnlocked bool      `json:"unlocked,omitzero"` // colleagues may take over from the assigned officer
 	Askers     []string  `json:"askers,omitempty"`
 	Queue      string    `json:"queue,omitzero"`
-	Since      time.Time `json:"since,omitzero"` // when the current step began
+	Since      time.Time `json:"since,omitzero"`    // when the current step began
+	IsResolved bool      `json:"resolved,omitzero"` // the result is ready; see history.History.Resolved
 
 	IsSuspended bool               `json:"suspended,omitzero"`
 	WaitsFor    procedure.WaitsFor `json:"waits,omitzero"`
@@ -58,15 +60,27 @@ func WorklistRowOf(summary *store.Summary) (*WorklistRow, bool) {
 // and compares it.
 //
 // For a confidential case, the result only lists the officers who were given access, for SummaryQuery.Reader. For
-// any other case that has ended, it is "".
-func encodeWorklistRow(machine *procedure.Machine, file *casefile.Case) (string, error) {
+// any other case that has ended, it is "" unless the case has payments or a contact.
+func encodeWorklistRow(machine *procedure.Machine, file *casefile.Case, h *history.History) (string, error) {
 	if machine.Confidential {
 		return strings.Join(file.GrantedOfficers(), " "), nil
 	}
-	if file.Ended() {
+
+	var row WorklistRow
+	if !file.Ended() {
+		row = rowOfOpenCase(machine, file)
+		row.IsResolved = !h.Resolved.IsZero()
+	}
+	row.Paid = paymentTimes(h)
+	row.HasContact = hasContact(h)
+	if file.Ended() && len(row.Paid) == 0 && !row.HasContact {
 		return "", nil
 	}
+	text, err := json.Marshal(row)
+	return string(text), err
+}
 
+func rowOfOpenCase(machine *procedure.Machine, file *casefile.Case) WorklistRow {
 	status := ListedStatus(machine, file)
 	row := WorklistRow{
 		Role:        file.Assignee.Role,
@@ -86,9 +100,7 @@ func encodeWorklistRow(machine *procedure.Machine, file *casefile.Case) (string,
 		row.IsOverdue = true
 		row.ResultDue = file.ResultTimer().Due.UTC()
 	}
-
-	text, err := json.Marshal(row)
-	return string(text), err
+	return row
 }
 
 // ListedStatus returns a case's status, including its due dates, for officers' lists of pending work.
