@@ -159,12 +159,8 @@ func (c *call) countCases(
 	ctx context.Context, districts []string, period dateRange, skips func(log string, summary *store.Summary) bool,
 ) (countedCases, error) {
 	active := listing.Activity{First: period.first, Last: period.last}
-	active.Known = func(log string, summaries []store.Summary) map[uuid.UUID]bool {
-		isSkipped := map[uuid.UUID]bool{}
-		for i := range summaries {
-			isSkipped[summaries[i].Case] = skips(log, &summaries[i])
-		}
-		return isSkipped
+	active.Known = func(log string, _ []*store.Summary) func(*store.Summary) bool {
+		return func(summary *store.Summary) bool { return skips(log, summary) }
 	}
 
 	counted := countedCases{}

@@ -1,23 +1,31 @@
 package report
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"unique"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/attribution"
 	"github.com/motcua/motcua/engine/domain/finding"
+	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
-// tally is what one case adds to the statistics of its district's overview. It is the same for every caller and
+// tally is what one case adds to its district's overview, or to a process map. It is the same for every caller and
 // language. Only its review depends on the period.
 //
 // Tallies are cached and shared between calls, so they must not be modified. Their parts are interned, because most
 // cases have the same figures as many others.
 type tally struct {
+	id store.Key
+	// late is nil unless the case is open, and an office is past a time limit.
+	late *lateCase
 	// review is nil if the case has no findings, or ended before the period.
 	review *review
 
@@ -29,14 +37,20 @@ type tally struct {
 	units, branches []unitDays
 	faults          []fault
 	figures         []unique.Handle[figureLine]
-	bodies          map[attribution.Party]*BodyCount
-	// charges has one element for each party, so that the case counts once for a body that is charged in several steps.
-	charges attribution.Charges
+	bodies          []bodyTally
+	// charged lists each party once, so that the case counts once for a body that is charged in several steps.
+	charged []attribution.Party
 	// pending is nil if the case has ended or its result awaits collection, because nobody then has work to do on it.
 	pending *pendingCase
 
-	// rest is nil unless the tally may be cached.
-	rest *rest
+	// A tally for a process map has only id, countsOn, figures and these fields. queued is nil if the case has ended.
+	queued      *queuedCase
+	samples     []stepSample
+	transitions []history.Transition
+
+	// rest is nil unless the tally may be cached. growth is nil if time leaves the tally unchanged during its rest.
+	rest   *rest
+	growth *growth
 }
 
 // review is the part of a [presenter.Review] that an overview needs.
@@ -70,6 +84,12 @@ type fault struct {
 // tallyOf computes the tally of a case whose history is loaded and linked.
 func (o *overview) tallyOf(c *presenter.Case) (*tally, error) {
 	t := &tally{}
+	var summary view.Case
+	if !c.File.Ended() {
+		if summary = c.Summary(); summary.AnyOverdue {
+			t.late = newLateCase(c, &summary)
+		}
+	}
 
 	// Findings are reported even if the case was cancelled as a mistake and is left out of the statistics.
 	endedEarlier := c.File.Ended() && c.Calendar().DateOf(c.File.At) < o.period.first
@@ -89,27 +109,33 @@ func (o *overview) tallyOf(c *presenter.Case) (*tally, error) {
 	t.addUnits(c, o.branches)
 	t.addFaults(c)
 	if c.IsPending() {
-		t.pending = pendingOf(o.districts[0], c)
+		t.pending = pendingOf(o.districts[0], c, &summary)
 	}
 	if t.countsOn == 0 {
 		return t, nil
 	}
 
-	for _, figure := range c.Breakdown().Figures() {
-		key := figureKey{Step: unique.Make(stepName{c.File.Procedure, figure.Step}), Party: unique.Make(figure.Party)}
-		t.figures = append(t.figures, unique.Make(figureLine{Key: key, Amounts: figure.Amounts}))
-	}
+	t.addFigures(c)
 	t.addCharges(c.Breakdown())
 	return t, nil
 }
 
-func pendingOf(district string, c *presenter.Case) *pendingCase {
-	summary := c.Summary()
+// addFigures sets t.figures. It omits the line for whole cases, which serves only to compare districts.
+func (t *tally) addFigures(c *presenter.Case) {
+	for _, figure := range c.Breakdown().Figures() {
+		key := figureKey{Step: unique.Make(stepName{c.File.Procedure, figure.Step}), Party: unique.Make(figure.Party)}
+		if figure.Step != "" || key.Party != nobody {
+			t.figures = append(t.figures, unique.Make(figureLine{Key: key, Amounts: figure.Amounts}))
+		}
+	}
+}
+
+func pendingOf(district string, c *presenter.Case, summary *view.Case) *pendingCase {
 	return &pendingCase{
 		queue:          queueKey{procedure: summary.Procedure, step: summary.State},
 		procedureTitle: c.Machine.Title,
 		stepTitle:      record.ListedStatus(c.Machine, c.File).Title,
-		holder:         holderOf(district, c, &summary),
+		holder:         holderOf(district, c, summary),
 		isApplication:  summary.Parent == nil && !c.IsTask(), // a child case is a part of its parent's application
 		isOverdue:      summary.Result.Overdue,
 		isStepLate:     summary.IsStepLate(),
@@ -140,7 +166,7 @@ func (t *tally) addUnits(c *presenter.Case, branches map[string][]string) {
 		days := record.DaysOf(c.History, c.Breakdown(), c.Found(), together...)
 		return unitDays{unique.Make(id), unique.Make(days)}
 	}
-	for unit := range units {
+	for _, unit := range slices.Sorted(maps.Keys(units)) {
 		t.units = append(t.units, daysOf(unit, unit))
 	}
 	for top, branch := range branches {
@@ -148,6 +174,7 @@ func (t *tally) addUnits(c *presenter.Case, branches map[string][]string) {
 			t.branches = append(t.branches, daysOf(top, branch...))
 		}
 	}
+	slices.SortFunc(t.branches, func(a, b unitDays) int { return cmp.Compare(a.unit.Value(), b.unit.Value()) })
 }
 
 // addFaults records the units that accepted c late, entered its result late, or were waiting for an optional opinion

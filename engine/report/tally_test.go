@@ -67,7 +67,7 @@ func describe(t *testing.T, client *engine.Client, query report.OverviewQuery) s
 	return string(text)
 }
 
-func TestEightViewersOfAnOverviewLoadOnlyLateCasesMoreThanOnce(t *testing.T) {
+func TestEightViewersOfAnOverviewLoadOnlyTheCasesThatItListsMoreThanOnce(t *testing.T) {
 	c := quietWard(t)
 	loadsOf := func(viewers int) int64 {
 		counter := &loadCounter{Store: c.Store}
@@ -91,7 +91,7 @@ func TestEightViewersOfAnOverviewLoadOnlyLateCasesMoreThanOnce(t *testing.T) {
 	}
 }
 
-func TestOverviewOfOnlyUnitsLoadsOnlyThePeriodsCasesAndThenOnlyLateCases(t *testing.T) {
+func TestOverviewOfOnlyUnitsLoadsOnlyThePeriodsCasesAndThenNone(t *testing.T) {
 	c := quietWard(t)
 	counter := &loadCounter{Store: c.Store}
 	an := AnotherNode(t, counter, nil).AsOfficer("ward", "an")
@@ -104,7 +104,7 @@ func TestOverviewOfOnlyUnitsLoadsOnlyThePeriodsCasesAndThenOnlyLateCases(t *test
 	}
 
 	want := units(c.AsOfficer("ward", "an"), report.OverviewQuery{})
-	for _, wantLoads := range []int64{endedInMay + uncollected + pending + stepLate, stepLate} {
+	for _, wantLoads := range []int64{endedInMay + uncollected + pending + stepLate, 0} {
 		got := units(an, report.OverviewQuery{OnlyUnits: true})
 		if loads := counter.read.Swap(0); loads != wantLoads || got != want {
 			t.Errorf("read %d journals and records, want %d\n got %s\nwant %s", loads, wantLoads, got, want)

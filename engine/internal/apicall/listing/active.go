@@ -29,8 +29,9 @@ type Activity struct {
 	// WithLater includes the ended cases that were received after the period.
 	WithLater bool
 	// Known, if not nil, is offered the summaries of those cases in a district's log that the caller may see, and that
-	// have had no entry since they were summarised. It returns the cases that need not be loaded or visited.
-	Known func(log string, summaries []store.Summary) map[uuid.UUID]bool
+	// have had no entry since they were summarised. Its result says which of them need not be loaded or visited.
+	// Known may modify the slice, but not the summaries.
+	Known func(log string, summaries []*store.Summary) func(*store.Summary) bool
 }
 
 // activePageSize is the number of cases that [Lister.EachActive] loads at once. It is small because each case keeps its
@@ -97,14 +98,20 @@ func (l *Lister) activeIDs(ctx context.Context, log string, of Activity) ([]uuid
 	}
 
 	isStale := setOf(ids)
-	for i := range summaries {
-		ids = append(ids, summaries[i].Case)
+	var offered []*store.Summary
+	for _, summary := range summaries {
+		// Any case may be hidden from a service.
+		if of.Known == nil || l.Who.Service != nil || isStale[summary.Case] || summary.Group().IsConfidential() {
+			ids = append(ids, summary.Case)
+		} else {
+			offered = append(offered, summary)
+		}
 	}
-	if of.Known != nil && l.Who.Service == nil { // any case may be hidden from a service
-		isKnown := of.Known(log, slices.DeleteFunc(summaries, func(summary store.Summary) bool {
-			return isStale[summary.Case] || summary.Group().IsConfidential()
-		}))
-		ids = slices.DeleteFunc(ids, func(id uuid.UUID) bool { return isKnown[id] })
+	if len(offered) > 0 {
+		isKnown := of.Known(log, slices.Clone(offered))
+		for _, summary := range slices.DeleteFunc(offered, isKnown) {
+			ids = append(ids, summary.Case)
+		}
 	}
 
 	slices.SortFunc(ids, record.CompareIDs)
@@ -115,12 +122,12 @@ func (l *Lister) activeIDs(ctx context.Context, log string, of Activity) ([]uuid
 // in changed. A case can occur twice. stale lists the district's cases for which no summary can tell.
 func (l *Lister) openOrChanged(
 	ctx context.Context, changed store.SummaryQuery,
-) (summaries []store.Summary, stale []uuid.UUID, err error) {
+) (summaries []*store.Summary, stale []uuid.UUID, err error) {
 	if l.IsPast {
 		past, err := l.Past(ctx, changed.District)
 		for _, summary := range past.Ended {
 			if changed.Changed.Contains(summary.Changed) && changed.Received.Contains(summary.Received) {
-				summaries = append(summaries, summary)
+				summaries = append(summaries, new(summary))
 			}
 		}
 		return summaries, slices.Clone(past.Others), err
@@ -131,19 +138,44 @@ func (l *Lister) openOrChanged(
 		return nil, nil, errmap.Wrap(err)
 	}
 
-	// The second query includes open cases too, so that a case is not missed if it ends while the queries run.
-	open := store.SummaryQuery{
-		District: changed.District, Procedure: changed.Procedure, Status: store.Open, Order: store.ByDue,
+	summaries, summarised, err := l.openSummaries(ctx, changed.District, changed.Procedure)
+	if err != nil {
+		return nil, nil, err
 	}
-	for _, query := range []store.SummaryQuery{open, changed} {
-		for summary, err := range store.AllSummaries(ctx, l.Store, query) {
+
+	// If summaries were written meanwhile, a case may have been reopened between the two reads. Then read the open
+	// cases of the period too.
+	for _, changed.Status = range []store.Status{store.Ended, store.Open} {
+		for summary, err := range store.AllSummaries(ctx, l.Store, changed) {
 			if err != nil {
 				return nil, nil, errmap.Wrap(err)
 			}
-			summaries = append(summaries, summary)
+			summaries = append(summaries, new(summary))
+		}
+		heads, err := l.Store.Districts(ctx, changed.District)
+		if err != nil || len(heads) == 0 || heads[0].Summarised == summarised.Summarised {
+			return summaries, stale, errmap.Wrap(err)
 		}
 	}
 	return summaries, stale, nil
+}
+
+// openSummaries returns the summaries of a district's open cases, from the index that worklists use, and the state of
+// the district's log in which they were read. If procedure is not empty, it omits the cases of other procedures.
+func (l *Lister) openSummaries(ctx context.Context, log, procedure string) ([]*store.Summary, store.District, error) {
+	index, err := l.lockIndex(ctx, log)
+	if err != nil {
+		return nil, store.District{}, err
+	}
+	defer index.mu.Unlock()
+
+	summaries := make([]*store.Summary, 0, len(index.open))
+	for _, c := range slices.Concat(index.open, index.confidential) {
+		if fits(procedure, c.summary.Procedure) {
+			summaries = append(summaries, &c.summary)
+		}
+	}
+	return summaries, index.head, nil
 }
 
 // visitActive loads a page of candidate cases for a report on a period. It calls visit for each case that the Activity

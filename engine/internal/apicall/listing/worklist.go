@@ -68,6 +68,8 @@ type workIndex struct {
 	away   map[string]time.Time // the end of each officer's leave, as of the last use
 	open   []*indexedCase       // excludes confidential cases, which a worklist always loads
 	recent []store.Summary      // the summaries of the most recently opened cases
+
+	confidential []*indexedCase // the other open cases
 }
 
 // indexedCase is an open case in a [workIndex], the cache from which worklists are built. At first it holds only the
@@ -94,13 +96,30 @@ const indexGeneration = 50_000
 
 // workIndexes returns the engine's cache of each district's open cases, from which worklists are built. It is keyed by
 // district. A query about the past gets a new, empty cache, because the shared one describes the present.
-func (b *builder) workIndexes() *cache.Recent[string, *workIndex] {
-	if b.IsPast {
+func (l *Lister) workIndexes() *cache.Recent[string, *workIndex] {
+	if l.IsPast {
 		return cache.NewRecent[string, *workIndex](indexGeneration)
 	}
 
-	shared := cache.Shared[struct{}, *cache.Recent[string, *workIndex]](&b.Today.Node.Caches)
+	shared := cache.Shared[struct{}, *cache.Recent[string, *workIndex]](&l.Today.Node.Caches)
 	return shared.GetOrPut(struct{}{}, cache.NewRecent[string, *workIndex](indexGeneration))
+}
+
+// lockIndex returns the up-to-date index of a district's open cases. The caller must unlock it.
+func (l *Lister) lockIndex(ctx context.Context, log string) (*workIndex, error) {
+	indexes := l.workIndexes()
+	index, isKnown := indexes.Get(log)
+	if !isKnown {
+		index = new(workIndex)
+	}
+
+	index.mu.Lock()
+	if err := l.renewIndex(ctx, index, log); err != nil {
+		index.mu.Unlock()
+		return nil, err
+	}
+	indexes.Put(log, index, len(index.open)+len(index.confidential)+recentCases)
+	return index, nil
 }
 
 // addLogToWorklist adds one district's cases to an officer's worklist, b.worklist, and updates its totals, such as
@@ -112,19 +131,12 @@ func (b *builder) addLogToWorklist(
 	ctx context.Context, district *presenter.District, work *workload, upFront map[uuid.UUID]bool,
 ) error {
 	log := district.ConfigLog.District
-	indexes := b.workIndexes()
-	index, isKnown := indexes.Get(log)
-	if !isKnown {
-		index = new(workIndex)
-	}
-
-	index.mu.Lock()
-	defer index.mu.Unlock()
-	if err := b.renewIndex(ctx, index, log); err != nil {
+	index, err := b.lockIndex(ctx, log)
+	if err != nil {
 		return err
 	}
+	defer index.mu.Unlock()
 	index.noteLeave(work.org, b.At)
-	indexes.Put(log, index, len(index.open)+recentCases)
 
 	if err := b.decodeWorklistRows(ctx, log, work, index.open, upFront); err != nil {
 		return err
@@ -148,8 +160,8 @@ func (b *builder) addLogToWorklist(
 // renewIndex brings a district's cached index of open cases up to date. It reads the case summaries from the store
 // again only if they may have changed. Data cached about a case is discarded if its summary has changed. The caller
 // must hold index.mu.
-func (b *builder) renewIndex(ctx context.Context, index *workIndex, log string) error {
-	heads, err := b.Store.Districts(ctx, log)
+func (l *Lister) renewIndex(ctx context.Context, index *workIndex, log string) error {
+	heads, err := l.Store.Districts(ctx, log)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -165,7 +177,7 @@ func (b *builder) renewIndex(ctx context.Context, index *workIndex, log string) 
 	//     catch the exceptions, read again after a minute.
 	hasSameConfigLog := head.ConfigLog == index.head.ConfigLog
 	mayBeRenewed := head.Renewed != index.head.Renewed || !head.NextRenewal.Equal(index.head.NextRenewal) ||
-		b.At.Sub(index.readAt).Abs() >= time.Minute
+		l.At.Sub(index.readAt).Abs() >= time.Minute
 	if hasSameConfigLog && head.Summarised == index.head.Summarised && !mayBeRenewed {
 		return nil
 	}
@@ -174,13 +186,14 @@ func (b *builder) renewIndex(ctx context.Context, index *workIndex, log string) 
 	for _, c := range index.open {
 		known[c.summary.Case] = c
 	}
-	var open []*indexedCase
+	var open, confidential []*indexedCase
 	filter := store.SummaryQuery{District: log, Status: store.Open}
-	for summary, err := range store.AllSummaries(ctx, b.Store, filter) {
+	for summary, err := range store.AllSummaries(ctx, l.Store, filter) {
 		if err != nil {
 			return errmap.Wrap(err)
 		}
 		if summary.Group().IsConfidential() {
+			confidential = append(confidential, &indexedCase{summary: summary})
 			continue
 		}
 
@@ -194,16 +207,16 @@ func (b *builder) renewIndex(ctx context.Context, index *workIndex, log string) 
 		open = append(open, c)
 	}
 
-	lately := store.TimeRange{From: b.At.AddDate(0, 0, -recentDays)}
+	lately := store.TimeRange{From: l.At.AddDate(0, 0, -recentDays)}
 	filter = store.SummaryQuery{District: log, Opened: lately, Descending: true, Limit: recentCases}
-	index.recent, err = b.Store.Summaries(ctx, filter)
+	index.recent, err = l.Store.Summaries(ctx, filter)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
 
-	index.open = open
+	index.open, index.confidential = open, confidential
 	index.head = head
-	index.readAt = b.At
+	index.readAt = l.At
 	return nil
 }
 

@@ -71,6 +71,10 @@ var questions = []question{
 	{"the overview", func(w *world, server *engine.Engine, _ string) string {
 		return asJSON(w)(report.For(head(server)).Overview(w.r.Context(), report.OverviewQuery{Urgent: true, Findings: true}))
 	}},
+	{"the head's units", func(w *world, server *engine.Engine, _ string) string {
+		doc, err := report.For(head(server)).Overview(w.r.Context(), report.OverviewQuery{OnlyUnits: true})
+		return asJSON(w)([]any{doc.Units, doc.UnitTotals}, err)
+	}},
 	{"whom to ring", func(w *world, server *engine.Engine, _ string) string {
 		desk := server.As(view.Identity{District: east, Officer: "an"})
 		return asJSON(w)(notification.For(desk).Calls(w.r.Context()))
