@@ -121,17 +121,19 @@ func (all Candidates) Unknown(noun errs.Noun, typed string) error {
 // name contains the other. If there are at most MaxSuggestions candidates in total, all of them qualify.
 func (all Candidates) nearest(folded string) Candidates {
 	var distinct Candidates
+	distances := map[string]int{} // by ID
 	for _, c := range all {
-		if !distinct.hasID(c.ID) {
+		if _, isKnown := distances[c.ID]; !isKnown {
+			distances[c.ID] = c.distance(folded)
 			distinct = append(distinct, c)
 		}
 	}
 
 	slices.SortStableFunc(distinct, func(a, b Candidate) int {
-		return cmp.Or(cmp.Compare(a.distance(folded), b.distance(folded)), cmp.Compare(a.ID, b.ID))
+		return cmp.Or(cmp.Compare(distances[a.ID], distances[b.ID]), cmp.Compare(a.ID, b.ID))
 	})
 	if len(distinct) > MaxSuggestions {
-		distinct = slices.DeleteFunc(distinct, func(c Candidate) bool { return c.distance(folded) == distanceUnrelated })
+		distinct = slices.DeleteFunc(distinct, func(c Candidate) bool { return distances[c.ID] == distanceUnrelated })
 	}
 	return distinct[:min(len(distinct), MaxSuggestions)]
 }
