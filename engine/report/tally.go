@@ -86,7 +86,8 @@ func (o *overview) tallyOf(c *presenter.Case) (*tally, error) {
 	t := &tally{}
 	var summary view.Case
 	if !c.File.Ended() {
-		if summary = c.Summary(); summary.AnyOverdue {
+		summary = c.Summary()
+		if summary.AnyOverdue {
 			t.late = newLateCase(c, &summary)
 		}
 	}
