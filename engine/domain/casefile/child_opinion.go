@@ -25,9 +25,8 @@ func (c *Case) Objects(ch *Child) bool {
 	}
 
 	return !slices.ContainsFunc(c.requestsAfter(ch), func(later Child) bool {
-		isSameUnit := later.District == ch.District && later.Unit == ch.Unit
 		wasAskedAfterwards := later.Requested > ch.EndedSeq
-		return later.Name == ch.Name && later.HasAgreed() && (isSameUnit || wasAskedAfterwards)
+		return later.Name == ch.Name && later.HasAgreed() && (later.IsSameOffice(ch) || wasAskedAfterwards)
 	})
 }
 
@@ -40,7 +39,7 @@ func (c *Case) SetsCondition(ch *Child) bool {
 	}
 
 	return !slices.ContainsFunc(c.requestsAfter(ch), func(later Child) bool {
-		speaksForIt := later.District != ch.District || later.Unit == ch.Unit
+		speaksForIt := later.District != ch.District || later.IsSameOffice(ch)
 		return later.Name == ch.Name && speaksForIt && (later.HasAgreed() || later.IsAnswer(procedure.Refused))
 	})
 }

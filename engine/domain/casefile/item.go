@@ -21,8 +21,15 @@ func (ch *Child) Item() int {
 	return request.Item
 }
 
-// IsFollowUp reports whether ch asks an office whether it still objects to a removed item.
+// IsFollowUp reports whether ch asks an office whether it still objects to an item that no longer goes to that office.
 func (ch *Child) IsFollowUp() bool { return procedure.IsFollowUp(ch.Procedure) }
+
+// IsSameOffice reports whether ch and other went to one office. The request for an item may name only a district, and
+// learns its unit only if that unit objects. Until then it matches each unit of the district.
+func (ch *Child) IsSameOffice(other *Child) bool {
+	namesNoUnit := ch.Item() > 0 && (ch.Unit == "" || other.Unit == "")
+	return ch.District == other.District && (ch.Unit == other.Unit || namesNoUnit)
+}
 
 // Declaration returns the part of procedure m that declares the child case ch. If m does not declare ch, the result is
 // an empty declaration, and never nil.

@@ -6,6 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // This file keeps the requests for a list's items in line with the list. [casefile.Facts.Opens] says which there are.
@@ -33,6 +34,23 @@ func (d *decider) recallRemoved() error {
 		e.Notices = append(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District})
 		if err := d.emit(e); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+// checkNoUnaskedItem refuses a correction that adds an item to a case that has its result, if an office would have had
+// to answer about that item. corrected holds the case after the correction.
+func (d *env) checkNoUnaskedItem(corrected *decider) error {
+	if !d.c.Fold.HasResult || !d.isDecided() {
+		return nil
+	}
+
+	corrected.setFacts(nil, "", corrected.c.At)
+	for _, request := range corrected.missingOpinions(nil) {
+		if request.Item > 0 && !request.IsFollowUp() && !d.c.Value(request.ForEach).HasItem(request.Item) {
+			reason := i18n.T("the result has been issued, and “%s” was not asked about the new item; withdraw the result first, or open a new case", d.officeTitle(request))
+			return d.refuse(casefile.CodeRequired, reason, request.Name)
 		}
 	}
 	return nil

@@ -1,6 +1,8 @@
 package decider
 
 import (
+	"cmp"
+	"errors"
 	"slices"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
@@ -28,10 +30,23 @@ func (d *env) checkNoNewWrongTurn(corrected *env) error {
 	known := d.wrongTurns()
 	for _, turn := range corrected.wrongTurns() {
 		if !slices.ContainsFunc(known, func(other casefile.PastTransition) bool { return other.Seq == turn.Seq }) {
-			return d.refuseWrongTurn(turn)
+			return cmp.Or(corrected.declaredRefusal(turn), d.refuseWrongTurn(turn))
 		}
 	}
 	return nil
+}
+
+// declaredRefusal returns a refusal in the procedure's own words, if a branch with "refuse" would have stopped turn with
+// the corrected values. Otherwise it returns nil.
+func (d *env) declaredRefusal(turn casefile.PastTransition) error {
+	declared := d.declaredTransition(turn)
+	_, err := d.beforeTransition(turn, turn.Right).chooseRoute(declared, nil, turn.At)
+	refusal, ok := errors.AsType[*casefile.Refusal](err)
+	if !ok || !slices.ContainsFunc(declared.Branches, func(b procedure.Branch) bool { return b.Refuse == refusal.Reason }) {
+		return nil
+	}
+	return d.refuse(casefile.CodeGuard, i18n.T("with the corrected value, the action “%s” would have been refused with “%s”; check the value and, if it is right, send the case back, refuse it or void it",
+		declared.Title, refusal.Reason))
 }
 
 // checkMayGoOn stops a case from going further after a corrected value has shown that it took the wrong branch of its

@@ -200,6 +200,7 @@ func (c *compiler) checkWrittenChild(path string, child *ChildDef) {
 //   - It must not open the parent's procedure in turn.
 //   - The values passed in each direction must match.
 //   - The two procedures must be both confidential, or both not.
+//   - The request for an item must be possible to recall, or its office would go on working after the item has changed.
 func (c *compiler) checkChild(path string, child *ChildDef) {
 	childDef := c.children(child.Procedure)
 	switch {
@@ -218,7 +219,15 @@ func (c *compiler) checkChild(path string, child *ChildDef) {
 	// The procedure that is not confidential would reveal the other procedure's cases.
 	case childDef.Confidential != c.def.Confidential:
 		c.addError("C34 confidential", path, child.Procedure)
+	case child.ForEach != "" && !childDef.hasRecall():
+		c.addError("C34 recall", path, child.Procedure)
 	}
+}
+
+func (d *Definition) hasRecall() bool {
+	isRecall := func(transition TransitionDef) bool { return slices.Contains(transition.By, ByParent) }
+	return slices.ContainsFunc(d.Everywhere, isRecall) ||
+		slices.ContainsFunc(d.States, func(state StateDef) bool { return slices.ContainsFunc(state.Transitions, isRecall) })
 }
 
 // coversOpening reports whether a parent passes the right inputs to open a child case. child is the parent's

@@ -218,12 +218,12 @@ func (d *Definition) deriveFollowUp(child *ChildDef) *Definition {
 	}, role)
 
 	parts.title = i18n.Text{
-		VI: "Ý kiến về một mục đã bỏ khỏi «" + d.Title.VI + "»",
-		EN: "Opinion on an item removed from «" + d.Title.EN + "»",
+		VI: "Xem lại ý kiến không đồng ý trong «" + d.Title.VI + "»",
+		EN: "Review of an objection in «" + d.Title.EN + "»",
 	}
 	parts.steps[0].Duty = i18n.Text{
-		VI: "Mục mà cơ quan đã không đồng ý nay không còn trong hồ sơ. Cho biết cơ quan có còn không đồng ý hay không",
-		EN: "The item that you objected to is no longer in the application. Say whether you still object",
+		VI: "Mục mà cơ quan đã không đồng ý đã bị bỏ khỏi hồ sơ, hoặc được chuyển sang hỏi cơ quan khác. Cho biết cơ quan có còn không đồng ý hay không",
+		EN: "The item that you objected to has been removed, or now goes to another office. Say whether you still object",
 	}
 	request := d.deriveRequest(parts)
 	request.Data[0].By = ByParent

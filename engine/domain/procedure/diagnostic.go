@@ -124,6 +124,7 @@ var messages = map[string]i18n.Text{
 	"C34 itself":       i18n.T("procedure “{0}” would open this one again, in an endless loop; correct opens"),
 	"C34 parent":       i18n.T("procedure “{0}” cannot be opened by another case; add parent to open.by in its file"),
 	"C34 confidential": i18n.T("only one of this procedure and “{0}” is confidential, so the other would reveal its cases; set confidential in both or in neither"),
+	"C34 recall":       i18n.T("procedure “{0}” would go on after its item is changed or removed; give it a transition with by: parent that leads to a state with outcome: cancelled"),
 	"C34 returns":      i18n.T("a value returned by the child procedure “{0}” is not one of its fields, or has a different type; correct the key returns"),
 	"C34 incomplete":   i18n.T("a child case needs a procedure, or at and within if it is an opinion; add the missing keys"),
 	"C34 written":      i18n.T("the keys within, warn_at and silence apply only to a request for an opinion, which has no procedure; remove them, or remove the key procedure"),

@@ -8,8 +8,11 @@ import (
 // licenceWith compiles the example of a trade licence, in which each pair of changes is replaced.
 func licenceWith(t *testing.T, changes ...string) (text string, diags Diagnostics, words string) {
 	const folder = "../../../procedures/examples/trade-licence/"
-	text = strings.NewReplacer(changes...).Replace(string(readFile(t, folder+"trade-licence.yaml")))
-	m, _, diags := Procedure("trade-licence.yaml", []byte(text), lookupIn(map[string][]byte{"inspection": readFile(t, folder+"inspection.yaml")}))
+	changed := func(name string) string {
+		return strings.NewReplacer(changes...).Replace(string(readFile(t, folder+name)))
+	}
+	text = changed("trade-licence.yaml")
+	m, _, diags := Procedure("trade-licence.yaml", []byte(text), lookupIn(map[string][]byte{"inspection": []byte(changed("inspection.yaml"))}))
 	if m != nil {
 		words = m.State("decide").Transition("grant").When.Text().EN
 	}
@@ -29,6 +32,7 @@ func TestMistakesInListsAreReported(t *testing.T) {
 		{"subject: item.address", "subject: item.adress", "item.address, item.area"},
 		{"subject: item.address", "subject: premises.1.address", "name the whole list"},
 		{"needs: [premises]", "needs: [premises.1.area]", "name the whole list"},
+		{"by: parent, to: recalled", "to: recalled", "would go on after its item"},
 		{"item.hazards: found", "fee_due: found", "only into its item"},
 		{"item.hazards: found", "item.area: found", "different type"},
 		{"address: {type: string,", "address: {type: string, optional: true,", "no value for “premises.address”"},

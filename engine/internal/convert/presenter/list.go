@@ -168,7 +168,8 @@ func (c *Case) itemChanges(
 				id := procedure.Cell{List: list.Name, Item: n}
 				what := c.item(list, n, data, text).String()
 				if !list.IsSet() || what == "" {
-					what = c.tr("item::no. %d", n) + textIf(what != "", ", "+what)
+					isNamed := what != "" && !strings.HasPrefix(what, "(")
+					what = strings.TrimSpace(c.tr("item::no. %d", n) + textIf(isNamed, ",") + " " + what)
 				}
 				items = append(items, itemChange{id.String(), c.fieldTitle(list.Name), words(what)})
 				isDescribed[id], isDescribed[procedure.Cell{List: list.Name}] = true, true

@@ -71,8 +71,7 @@ func (c *Case) EarlierAnswer(parent *casefile.Case) (found *casefile.Child) {
 		if earlier == own {
 			break
 		}
-		isSameOffice := earlier.Name == own.Name && earlier.District == own.District && earlier.Unit == own.Unit
-		if isSameOffice && (parent.Objects(earlier) || parent.SetsCondition(earlier)) {
+		if earlier.Name == own.Name && earlier.IsSameOffice(own) && (parent.Objects(earlier) || parent.SetsCondition(earlier)) {
 			found = earlier
 		}
 	}
@@ -80,8 +79,8 @@ func (c *Case) EarlierAnswer(parent *casefile.Case) (found *casefile.Child) {
 }
 
 // OwnAnswer returns a reminder for an office that is asked again while its objection or condition stands. earlier is the
-// child case in which the office answered, number is that case's public number, and words is what it wrote or "".
-func (c *Case) OwnAnswer(earlier *casefile.Child, number, words string) view.Child {
+// request in which the office answered parent, number is its public number, and words is what the office wrote or "".
+func (c *Case) OwnAnswer(parent *casefile.Case, earlier *casefile.Child, number, words string) view.Child {
 	doc := view.Child{ID: earlier.ID, Name: earlier.Name, Title: c.UnitTitle(c.File.Assignee.Unit), District: earlier.District}
 	day := c.dayOf(earlier.EndedAt)
 	if earlier.Outcome == procedure.Done {
@@ -92,6 +91,13 @@ func (c *Case) OwnAnswer(earlier *casefile.Child, number, words string) view.Chi
 
 	doc.ObjectionStands, doc.ObjectionReason = true, words
 	doc.Objection = c.tr("This office objected on %s, in request %s. That objection still stands; agreeing now withdraws it.", day, number)
+	if own := parent.Child(c.File.ID); own.IsFollowUp() {
+		if parent.Value(own.ForEach).HasItem(own.Item()) {
+			doc.Objection += " " + c.tr("The item is still in the application, and would then go to another office.")
+		} else {
+			doc.Objection += " " + c.tr("The item has been removed from the application.")
+		}
+	}
 	return doc
 }
 

@@ -6,8 +6,11 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/domain/source"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
+	"github.com/motcua/motcua/engine/view/auditview"
+	"github.com/motcua/motcua/procedures"
 )
 
 func TestOnlyNewAndChangedItemsAreAskedAbout(t *testing.T) {
@@ -45,6 +48,63 @@ func TestItemCannotBeAddedWithTheResult(t *testing.T) {
 	w.pass("visit.1")
 	err := w.try("", engine.Command{Actor: "cleo", Event: "grant", Input: input{"premises": []input{highSt, millLane}}})
 	wantRefusal(t, err, "Inspector (Premises, no. 2)")
+}
+
+func TestItemCannotBeAddedAfterTheResult(t *testing.T) {
+	w := newTown(t).open(highSt).consult()
+	w.pass("visit.1")
+	w.do("", "cleo", "grant", nil)
+	err := w.try("", engine.Command{Actor: "cleo", Event: engine.Correct, Input: because(input{"premises": []input{highSt, millLane}})})
+	wantRefusal(t, err, "was not asked about the new item")
+
+	w.do("", "cleo", engine.Correct, because(input{"premises.1.address": "1 High Street"}))
+	w.do("", "mia", engine.Confirm, nil)
+}
+
+func TestCorrectionIsRefusedInTheWordsOfTheBranchThatItFails(t *testing.T) {
+	w := newTown(t, "issues: receipt, to: check}",
+		`issues: receipt, choose: [{when: "data.fee_due > 200", refuse: Too large for this licence}, {to: check}]}`).open(highSt)
+	err := w.try("", engine.Command{Actor: "cleo", Event: engine.Correct, Input: because(input{"premises.1.area": 1200})})
+	wantRefusal(t, err, "Too large for this licence")
+}
+
+func TestObjectorIsRemindedAndIsNotTakenForAnotherOffice(t *testing.T) {
+	w := newTown(t, "at: inspector, ", "").open(highSt).consult()
+	w.fail("visit.1")
+	if got := w.CaseOf("ward", w.id).Children[0].ObjectionReason; got != "No fire exit" {
+		t.Errorf("the reason of the objection is %q", got)
+	}
+	w.amend(input{"premises.1.address": "5 High St"})
+	w.wantReminder("agreeing now withdraws it.")
+	w.pass("visit.1")
+	w.do("", "cleo", "grant", nil)
+
+	verdict, err := audit.Replay(t.Context(), w.Store, audit.Options{Calendars: procedures.Calendar})
+	Must(t, err)
+	for _, listed := range verdict.Findings {
+		if listed.Check == auditview.CheckRebinding {
+			t.Errorf("the audit lists an honest clerk: %+v", listed)
+		}
+	}
+}
+
+func TestObjectorLearnsWhatBecameOfItsItem(t *testing.T) {
+	w := newTown(t, "needs: [premises]}", `needs: ["premises?", "offices?"]}`).open(highSt).consult("fire")
+	w.do("opinion.1", "fred", "object", because(input{}))
+	w.amend(input{"offices.1": "health"})
+	w.wantReminder("The item is still in the application, and would then go to another office.")
+	w.amend(nil, "offices.1")
+	w.wantReminder("The item has been removed from the application.")
+}
+
+// wantReminder checks the end of what the office of the latest request is told about its earlier objection.
+func (w *town) wantReminder(end string) {
+	w.T.Helper()
+	requests := w.Row("ward", w.id).Children
+	got := w.CaseOf("ward", requests[len(requests)-1].ID).EarlierObjections
+	if len(got) != 1 || !strings.HasSuffix(got[0].Objection, end) {
+		w.T.Errorf("the office is told %+v, want a reminder that ends with %q", got, end)
+	}
 }
 
 func TestOverwritingAReturnedValueRepeatsTheRequest(t *testing.T) {

@@ -128,7 +128,7 @@ func (e *listEdit) readArray() i18n.Text {
 	sent, ok := e.input[e.list.Name].Items(e.list)
 	if !ok {
 		example := procedure.Cell{List: e.list.Name, Item: 1, Column: e.list.Columns[0].Name}
-		return i18n.T("this is a list; send an array of its items, or set single cells such as %s", example.String())
+		return i18n.T("this is a list; send an array of its items, with each record as an object or a map, or set single cells such as %s", example.String())
 	}
 	if _, most := e.list.ItemLimits(); len(sent) > most {
 		return i18n.T("must have at most %d {item|items}", most)

@@ -96,7 +96,7 @@ func (c reader) answerOfEarlierRound(ctx context.Context, described *presenter.C
 		}
 		_, words = agreed.Answer(func(string) bool { return false })
 	}
-	return new(described.OwnAnswer(answer, earlier.Number, words)), nil
+	return new(described.OwnAnswer(parent.Case, answer, earlier.Number, words)), nil
 }
 
 // addParentAndChildren adds a case's child cases to doc. If the case is itself a child, it also adds who requested the

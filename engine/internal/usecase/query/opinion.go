@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -144,9 +145,10 @@ func (c reader) addAnswer(
 		return nil
 	}
 	parent.AddObjection(doc, child)
+	doc.ObjectionReason = cmp.Or(doc.ObjectionReason, doc.AnswerReason)
 
-	// The reason for an opinion is copied to the parent. A child with a procedure of its own keeps its reason, which is
-	// then shown only to officers who may read both cases.
+	// The reason for an opinion is copied to the parent. A child with a procedure of its own may have given its reason
+	// before its last transition. That reason is shown only to officers who may read both cases.
 	_, request := procedure.SplitRequest(child.Procedure)
 	isOfficer := c.Who.Service == nil && !c.Applicant.IsSet()
 	if request != "" || !isOfficer || !doc.IsVisible || !parent.IsReadable {
@@ -163,7 +165,7 @@ func (c reader) addAnswer(
 	if err := c.Read.AddPrivate(ctx, refused); err != nil {
 		return err
 	}
-	doc.ObjectionReason = refused.RefusalReason()
+	doc.ObjectionReason = cmp.Or(refused.RefusalReason(), doc.ObjectionReason)
 	return nil
 }
 
