@@ -288,6 +288,9 @@ func (s *Scheduler) plan(
 		w := s.workers.get(head.Name)
 		w.observe(head)
 		w.observeConfigLogs(allRecords)
+		if !s.Clock.IsVirtual() {
+			w.observeGrowth(now)
+		}
 		if w.hasWork(now, summaryLag) {
 			todo = append(todo, w)
 		} else {

@@ -56,6 +56,8 @@ type districtWorker struct {
 	// mu guards the remaining fields, which the loop reads while work is in progress.
 	mu              sync.Mutex
 	head            store.District // the district's log positions and cursors, as last read
+	grewTo          int64          // the length of the log at grewAt
+	grewAt          time.Time      // when the log was last seen to have grown; zero on a virtual clock
 	renewedAt       time.Time      // when this node last brought the summaries up to date
 	edition         int64          // the version ([record.SummaryEdition]) of the summaries written at renewedAt
 	childrenDue     time.Time      // when to try again to open a child case that had to wait, or zero
@@ -140,6 +142,30 @@ func (w *districtWorker) observe(head store.District) {
 	if head.Edition != record.ProvisionalEdition {
 		maps.DeleteFunc(w.damaged, func(_ uuid.UUID, isPending bool) bool { return !isPending })
 	}
+}
+
+// A burst of at least minBurst entries is over when the district's log has not grown for burstGap.
+const (
+	minBurst = 256
+	burstGap = 500 * time.Millisecond
+)
+
+// observeGrowth notes the time if the district's log has grown.
+func (w *districtWorker) observeGrowth(now time.Time) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.head.Log != w.grewTo {
+		w.grewTo, w.grewAt = w.head.Log, now
+	}
+}
+
+// hasEndedBurst reports whether a burst of entries, such as an import, is over and awaits its summaries. Putting them
+// off would then save nothing, and each list would load all those cases meanwhile.
+func (w *districtWorker) hasEndedBurst(now time.Time) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	isUntried := w.renewedAt.Before(w.grewAt)
+	return isUntried && w.head.Log-w.head.Summarised >= minBurst && now.Sub(w.grewAt) >= burstGap
 }
 
 // hasWork reports whether the district has background work to do now, such as due timers or undelivered messages. It
@@ -268,7 +294,7 @@ func (w *districtWorker) summariesAreStale(now time.Time, lag time.Duration) boo
 
 	age := w.timeSinceRenewal(now)
 	allowsAnyLag := lag == math.MaxInt64 // checked separately, because age has this value before the first update
-	if allowsAnyLag || age < lag {
+	if allowsAnyLag || (age < lag && !w.hasEndedBurst(now)) {
 		return false
 	}
 	return w.summary.Progress.IsBehind(head.Log) || (age >= summary.RenewalInterval && w.needsRenewal(now))
