@@ -19,7 +19,7 @@ import (
 // [Engine.Run] calls the worker for each case that waits for the task, including cases that are already waiting. The
 // worker gets the case with its personal data, and returns a command. The command must name a transition that the
 // procedure declares with "by: program". The engine sets the command's ID, IfMatch and Actor. If the case has left the
-// state in the meantime, the command is dropped.
+// state in the meantime, the command is dropped. The case's Next has no built-in commands.
 //
 // The engine holds the task's lease while the worker runs, so any number of engines and of callers of
 // [Client.LeaseTasks] can share a task. Each engine runs up to Config.MaxHandlers calls at once.

@@ -2,6 +2,7 @@ package behaviour
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
@@ -42,6 +43,31 @@ func openNamed(c *City, names []string) (ids []string) {
 	}
 	Must(c.T, c.RunOnce(c.T.Context()))
 	return ids
+}
+
+// leavingStore cancels the caller's context once it has read a journal.
+type leavingStore struct {
+	store.Store
+	leave context.CancelFunc
+}
+
+func (s *leavingStore) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
+	if s.leave != nil {
+		defer s.leave()
+	}
+	return s.Store.Load(ctx, keys)
+}
+
+func TestCaseIsNotDescribedForACallerWhoHasLeft(t *testing.T) {
+	leaving := &leavingStore{Store: memory.New(memory.Config{Virtual: true})}
+	c := CityWith(t, engine.Config{Store: leaving}, ProcedureTexts["permit"])
+	id := openNamed(c, []string{"Lê An"})[0]
+
+	ctx, leave := context.WithCancel(t.Context())
+	leaving.leave = leave
+	if _, err := c.Case(ctx, id); !errors.Is(err, context.Canceled) {
+		t.Errorf("reading the case gives %v, want %v", err, context.Canceled)
+	}
 }
 
 func TestSearchLoadsFewMoreCasesThanItsPageShows(t *testing.T) {

@@ -411,7 +411,9 @@ func TestTaskThatSucceedsIsQueuedAndDeletedWithoutBeingRead(t *testing.T) {
 	ward := c.Operator().InDistrict("ward")
 
 	Must(t, c.Work(t.Context(), "registry", func(ctx context.Context, got view.CaseDetail) (engine.Command, error) {
-		if want, err := ward.Case(ctx, id); err != nil || got.ETag != want.ETag || !reflect.DeepEqual(got.Next, want.Next) {
+		want, err := ward.Case(ctx, id)
+		want.Next = slices.DeleteFunc(want.Next, func(o view.Option) bool { return o.Builtin })
+		if err != nil || got.ETag != want.ETag || !reflect.DeepEqual(got.Next, want.Next) {
 			t.Errorf("the worker gets %+v, want %+v, %v", got, want, err)
 		}
 		return found, nil

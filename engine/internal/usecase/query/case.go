@@ -34,22 +34,25 @@ func Case(ctx context.Context, scope snapshot.Scope, ref string) (doc view.CaseD
 	return call.findDetail(ctx, ref)
 }
 
-// CaseFrom is like [Case], but reads the case from the given store.
-func CaseFrom(ctx context.Context, scope snapshot.Scope, from store.Store, ref string) (view.CaseDetail, error) {
+// CaseForWorker is like [Case], but reads the case from the given store. It leaves out the built-in commands, which a
+// worker cannot return, and whose forms cost more than the rest. That of a transfer lists every district.
+func CaseForWorker(ctx context.Context, scope snapshot.Scope, from store.Store, ref string) (view.CaseDetail, error) {
 	ctx, call, err := apicall.BeginOver(ctx, scope.WithOutsiders().WithDesks(), from)
 	if err != nil {
 		return view.CaseDetail{}, err
 	}
-	return reader{call}.findDetail(ctx, ref)
+	return reader{call}.findDetail(ctx, ref, builtinEvents...)
 }
 
-func (c reader) findDetail(ctx context.Context, ref string) (view.CaseDetail, error) {
+var builtinEvents = journal.BuiltinEvents()
+
+func (c reader) findDetail(ctx context.Context, ref string, omitted ...string) (view.CaseDetail, error) {
 	key, err := c.Find.Case(ctx, ref, auth.OpCaseShow)
 	if err != nil {
 		return view.CaseDetail{}, err
 	}
 
-	doc, err := c.caseDetail(ctx, key)
+	doc, err := c.caseDetail(ctx, key, omitted)
 	if err != nil {
 		// If the case is damaged, add its number to the error, provided that the caller may know the number.
 		return view.CaseDetail{}, c.Rights.NameDamaged(ctx, err)
@@ -63,8 +66,8 @@ func (c reader) findDetail(ctx context.Context, ref string) (view.CaseDetail, er
 }
 
 // caseDetail loads a case and builds the full response for [Case], including the actions that the caller can take next.
-// Check that the caller may see the case before calling it.
-func (c reader) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDetail, err error) {
+// Check that the caller may see the case before calling it. The built-in commands in omitted are not offered.
+func (c reader) caseDetail(ctx context.Context, key store.Key, omitted []string) (doc view.CaseDetail, err error) {
 	described, err := c.Read.Case(ctx, key)
 	if err != nil {
 		return doc, err
@@ -88,7 +91,9 @@ func (c reader) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDet
 	doc = described.Detail()
 	doc.Subject = cmp.Or(doc.Subject, c.itemOf(ctx, described))
 
-	described.Derive(presenter.PartActions, func() { doc.Next, err = command.NextTransitions(ctx, c.Call, described) })
+	described.Derive(presenter.PartActions, func() {
+		doc.Next, err = command.NextTransitions(ctx, c.Call, described, omitted...)
+	})
 	if err != nil {
 		return doc, err
 	}

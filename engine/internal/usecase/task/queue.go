@@ -83,9 +83,9 @@ func NewQueue(eng *apicall.Engine) *Queue {
 	}
 }
 
-// ReadCase returns a case for its worker, as engine.Client.Case does. Concurrent calls share their reads.
+// ReadCase returns a case for its worker. Concurrent calls share their reads.
 func (q *Queue) ReadCase(ctx context.Context, scope snapshot.Scope, id uuid.UUID) (view.CaseDetail, error) {
-	return query.CaseFrom(ctx, scope, q.reader, id.String())
+	return query.CaseForWorker(ctx, scope, q.reader, id.String())
 }
 
 // Check verifies the name of a task before a worker is given its cases.
