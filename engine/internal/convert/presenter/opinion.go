@@ -92,11 +92,11 @@ func (c *Case) OwnAnswer(parent *casefile.Case, earlier *casefile.Child, number,
 	doc.ObjectionStands, doc.ObjectionReason = true, words
 	doc.Objection = c.tr("This office objected on %s, in request %s. That objection still stands; agreeing now withdraws it.", day, number)
 	if own := parent.Child(c.File.ID); own.IsFollowUp() {
+		fate := c.tr("The item has been removed from the application.")
 		if parent.Value(own.ForEach).HasItem(own.Item()) {
-			doc.Objection += " " + c.tr("The item is still in the application, and would then go to another office.")
-		} else {
-			doc.Objection += " " + c.tr("The item has been removed from the application.")
+			fate = c.tr("The item is still in the application, but goes to another office if you agree.")
 		}
+		doc.Objection = fate + " " + doc.Objection
 	}
 	return doc
 }

@@ -75,7 +75,7 @@ func TestObjectorIsRemindedAndIsNotTakenForAnotherOffice(t *testing.T) {
 		t.Errorf("the reason of the objection is %q", got)
 	}
 	w.amend(input{"premises.1.address": "5 High St"})
-	w.wantReminder("agreeing now withdraws it.")
+	w.wantReminder("This office objected")
 	w.pass("visit.1")
 	w.do("", "cleo", "grant", nil)
 
@@ -92,18 +92,18 @@ func TestObjectorLearnsWhatBecameOfItsItem(t *testing.T) {
 	w := newTown(t, "needs: [premises]}", `needs: ["premises?", "offices?"]}`).open(highSt).consult("fire")
 	w.do("opinion.1", "fred", "object", because(input{}))
 	w.amend(input{"offices.1": "health"})
-	w.wantReminder("The item is still in the application, and would then go to another office.")
+	w.wantReminder("The item is still in the application, but goes to another office if you agree.")
 	w.amend(nil, "offices.1")
 	w.wantReminder("The item has been removed from the application.")
 }
 
-// wantReminder checks the end of what the office of the latest request is told about its earlier objection.
-func (w *town) wantReminder(end string) {
+// wantReminder checks what the office of the latest request is told about its earlier objection.
+func (w *town) wantReminder(start string) {
 	w.T.Helper()
 	requests := w.Row("ward", w.id).Children
 	got := w.CaseOf("ward", requests[len(requests)-1].ID).EarlierObjections
-	if len(got) != 1 || !strings.HasSuffix(got[0].Objection, end) {
-		w.T.Errorf("the office is told %+v, want a reminder that ends with %q", got, end)
+	if len(got) != 1 || got[0].ObjectionReason == "" || !strings.HasPrefix(got[0].Objection, start) {
+		w.T.Errorf("the office is told %+v, want a reminder that starts with %q", got, start)
 	}
 }
 

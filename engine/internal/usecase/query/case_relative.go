@@ -85,8 +85,8 @@ func (c reader) answerOfEarlierRound(ctx context.Context, described *presenter.C
 	}
 
 	var words string
-	// A follow-up has no question and no documents, so the office's own words are all that it can go by.
-	if (answer.Outcome == procedure.Done || procedure.IsFollowUp(described.File.Procedure)) && described.IsReadable {
+	// An item may have changed beyond recognition, or be gone, so the office needs its own words to go by.
+	if (answer.Outcome == procedure.Done || answer.Item() > 0) && described.IsReadable {
 		agreed, err := c.Read.Case(ctx, record.CaseKey(answer.District, answer.ID))
 		if err != nil {
 			return nil, err
