@@ -76,11 +76,15 @@ func (svc *Service) appendChange(ctx context.Context, district string, change ch
 	return svc.appendChangeAt(ctx, district, now, change)
 }
 
+// maxLead limits how far a record is dated ahead of a district's latest journal entry.
+const maxLead = 250 * time.Millisecond
+
 // appendChangeAt is like [Service.AppendAt], but also writes items.
 func (svc *Service) appendChangeAt(
 	ctx context.Context, district string, now time.Time, change changeFunc,
 ) (configLogUpdate, error) {
-	for range 1 + concurrent.Retries {
+	var lead time.Duration
+	for attempt := range 1 + concurrent.Retries {
 		state, err := svc.configLogToChange(ctx, district)
 		if err != nil {
 			return configLogUpdate{}, err
@@ -102,9 +106,13 @@ func (svc *Service) appendChangeAt(
 		items = append(items, alerts...)
 
 		next, err := svc.Node.ConfigLogs.Append(ctx, state, records, items...)
-		// The store rejects a record that is dated too far back. Retry with the earliest time that it accepts.
+		// The store rejects a record that is dated too far back. Retry with the earliest time that it accepts. In a busy
+		// district, that time is overtaken during every attempt, so aim further and further ahead of it.
 		if past, isTooEarly := errors.AsType[*store.PastError](err); isTooEarly {
-			now = past.NotBefore
+			if attempt > 0 && !svc.IsVirtual {
+				lead = min(2*lead+time.Millisecond, maxLead)
+			}
+			now = past.NotBefore.Add(lead)
 			continue
 		}
 		if errors.Is(err, store.ErrConflict) { // somebody else has appended first
@@ -114,6 +122,7 @@ func (svc *Service) appendChangeAt(
 			return configLogUpdate{}, errmap.Wrap(err)
 		}
 
+		time.Sleep(lead) // so that the change is in force when the call returns
 		if len(items) > 0 {
 			svc.config.Hooks.Wake(district)
 		}
