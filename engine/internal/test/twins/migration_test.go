@@ -21,7 +21,8 @@ import (
 //
 // The intended differences are in rollout.md:
 //
-//   - The due dates in [world.settledDues] and [missedDues] stay, and those in [chosenDues] may differ.
+//   - The due dates in [world.settledDues] and [missedDues] stay, and those in [chosenDues] may differ. In the
+//     short form, a step has a share of the total that stays.
 //   - Whether a late claim began a new turn was decided by the old limit (reference/due-dates.md).
 //   - A route that was taken is not chosen again. If the versions have led to different routes, only the values are
 //     compared.
@@ -67,6 +68,9 @@ func migrationLaw(r *rapid.T, isPlanted bool) string {
 	twin, had := w.show(native), factsIn(before)
 	maps.Copy(want, had.only("due request"))
 	intended := slices.Concat(settled, w.settledDues(before), missedDues(twin), chosenDues(before, twin))
+	if old.Choices["short form"] == "yes" && slices.Contains(settled, "due legal") {
+		intended = append(intended, "due step")
+	}
 	requests := requestNames(before, twin)
 	for _, name := range []string{"police", "fire"} {
 		hasOtherDate := dueOfRequest(before, name) != dueOfRequest(twin, name)
