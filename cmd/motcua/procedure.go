@@ -28,7 +28,7 @@ func procedureCmd(app *app) *cobra.Command {
 // languageTopic builds the help topic `motcua help language`, which prints the reference for the syntax of procedure
 // files.
 func languageTopic(app *app) *cobra.Command {
-	withoutFences := strings.NewReplacer("```yaml\n", "", "```\n", "")
+	withoutFences := strings.NewReplacer("```yaml\n", "", "```text\n", "", "```\n", "")
 	return &cobra.Command{
 		Use:   "language",
 		Short: app.Tr("Reference for procedure files: every key, condition and check"),

@@ -20,7 +20,8 @@ const (
 	TypeInteger = "integer"
 	TypeNumber  = "number"
 	TypeBoolean = "boolean"
-	TypeArray   = "array" // the elements are strings, or the items of a list
+	TypeArray   = "array"  // the elements are strings, or the items of a list
+	TypeObject  = "object" // only in a schema, for an item that has columns
 )
 
 // Values of [FormField.Format]. They are the format names of JSON Schema.

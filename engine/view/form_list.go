@@ -24,8 +24,6 @@ type FormItem struct {
 // IsList reports whether the field is a list that the procedure declares; see [FormField.Columns].
 func (f FormField) IsList() bool { return len(f.Columns) > 0 || f.ValueType == procedure.List }
 
-const typeObject = "object"
-
 // hasRecords reports whether the items of the list f are records. If the caller may fill in no column, they are records
 // that have only a number.
 func (f *FormField) hasRecords() bool { return f.Columns.Field("") == nil }
@@ -40,7 +38,7 @@ func (f *FormField) listProperty(property FormProperty) FormProperty {
 		return property
 	}
 
-	record := &FormProperty{Title: f.Title, Type: typeObject}
+	record := &FormProperty{Title: f.Title, Type: TypeObject}
 	record.Properties = FormProperties{{Key: procedure.ItemNumber, Type: TypeInteger, ReadOnly: true}}
 	for i, column := range f.Columns {
 		record.Properties = append(record.Properties, f.Columns[i].property())
@@ -90,7 +88,7 @@ func listFieldOf(property *FormProperty, isRequired bool) FormField {
 		Name: property.Key, Title: property.Title, Help: property.Description, Type: TypeArray, Required: isRequired,
 		MinItems: property.MinItems, MaxItems: property.MaxItems, ValueType: procedure.List,
 	}
-	if property.Items.Type != typeObject {
+	if property.Items.Type != TypeObject {
 		field.Columns = Form{fieldOf(property.Items, true)}
 	}
 	for _, column := range property.Items.Properties {

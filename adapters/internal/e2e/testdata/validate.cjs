@@ -2,7 +2,7 @@
 const Ajv = require("ajv/dist/2020");
 const addFormats = require("ajv-formats");
 
-const ajv = addFormats(new Ajv({ strict: true, allErrors: true, keywords: ["x-upload"] }));
+const ajv = addFormats(new Ajv({ strict: true, allErrors: true, keywords: ["x-upload", "x-current"] }));
 const keyOf = (error) => error.params.missingProperty ?? error.params.additionalProperty ?? error.instancePath.split("/")[1];
 // The error of "if" names no key. It only sums up those of "then", which are listed too.
 const isOfKey = (error) => error.keyword !== "if";

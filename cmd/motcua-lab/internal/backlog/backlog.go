@@ -159,6 +159,8 @@ func (b *backlog) work(ctx context.Context, n, day int) error {
 }
 
 // applicantName returns a different name for each n, so that no case is taken for a repeated application.
+//
+//i18n:keep sample
 func applicantName(n int) string {
 	surnames := []string{"Nguyễn", "Trần", "Lê", "Phạm"}
 	return fmt.Sprintf("%s Văn %d", surnames[n%len(surnames)], n)

@@ -8,9 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
-// RequestItem says which item child is about, as in "Premises, no. 2: 2 Mill Lane". It uses the first text that is not
-// personal, as it was when the office was asked, or the first cell of a list that has no text. With onlySent, that must be
-// a cell which the office was sent.
+// RequestItem says which item child is about, as in "Premises, no. 2: 2 Mill Lane". It uses the first cell that is not
+// personal, as it was when the office was asked. With onlySent, that must be a cell which the office was sent. A person
+// is never identified by a number or a date.
 //
 // The result is "" if child is nil or about no item, or if the item is just the office that is asked.
 func (c *Case) RequestItem(child *casefile.Child, onlySent bool) string {
@@ -29,14 +29,14 @@ func (c *Case) RequestItem(child *casefile.Child, onlySent bool) string {
 		data = asked.Seen.Data
 	}
 	title := list.ItemTitle(child.Item()).In(c.Lang)
-	hasText := slices.ContainsFunc(list.Columns, func(column procedure.Field) bool { return column.Type == procedure.String })
+	isPerson := list.Columns[0].Personal
 	for i, cell := range c.item(list, child.Item(), data, c.publicText).Cells {
 		isSent := slices.ContainsFunc(declared.With, func(p procedure.Pair) bool { return p.From == cell.Name || p.From == list.Name })
 		switch column := &list.Columns[i]; {
 		case cell.Value == "", column.By == procedure.ByOffice, onlySent && !isSent:
 		case column.Type == procedure.String, column.Name == "":
 			return title + ": " + OneLine(cell.Value)
-		case !hasText: // a number or a date says nothing without its title
+		case !isPerson: // a number or a date says nothing without its title
 			return title + ", " + cell.Title + ": " + cell.Value
 		}
 	}

@@ -407,7 +407,7 @@ func TestFormulaReadsPersonalDateThatWasEnteredEarlier(t *testing.T) {
 	f.do("binh", "pass", "died=2026-01-01")
 
 	// A condition has read the dates, so a correction needs a head, and may not contradict the case's route.
-	f.wantRefused(engine.Correct, "born=2026-01-02 reason=Typo", "different route")
+	f.wantRefused(engine.Correct, "born=2026-01-02 reason=Typo", "Died before birth")
 	f.do("binh", engine.Correct, "born=2025-12-31 reason=Typo")
 	f.want("is_late=false")
 	f.do("dung", engine.Confirm, "")

@@ -276,14 +276,17 @@ func TestObjectionNamesOfficeAndDayEvenIfItsReasonCannotBeRead(t *testing.T) {
 	}
 }
 
-func TestReasonOfChildWithOwnProcedureIsShownOnlyToItsReaders(t *testing.T) {
+func TestReasonOfChildWithOwnProcedureIsShownOnlyToThoseWhoMayReadItsAnswer(t *testing.T) {
 	c := VirtualCity(t)
 	parent, child := c.Consult(Monday.Add(time.Hour))
 	object := engine.Command{Event: "object", Actor: "dung", Input: anyReason}
 	Must(t, ErrOf(c.InDistrict("police").Do(t.Context(), child, object)))
 	Must(t, c.RunOnce(t.Context()))
+	c.Load(strings.Replace(Ward, "units:\n", "units:\n  archive: {title: Archive, officers: {hoa: [desk]}}\n", 1))
 
-	for client, want := range map[*engine.Client]string{c.Operator(): "because", c.AsOfficer("ward", "chi"): ""} {
+	for client, want := range map[*engine.Client]string{
+		c.Operator(): "because", c.AsOfficer("ward", "chi"): "because", c.AsOfficer("ward", "hoa"): "",
+	} {
 		detail, err := client.Case(t.Context(), parent)
 		Must(t, err)
 		if got := detail.Children[0]; got.Objection == "" || got.ObjectionReason != want {
