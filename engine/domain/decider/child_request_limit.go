@@ -112,8 +112,7 @@ func (d *decider) followOpinionLimits(e *journal.Entry) error {
 		}
 		isRecalled := slices.Contains(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District})
 		isRunning := d.c.IsOpenRequest(child) && child.ID != e.Child.ID && !isRecalled && !child.WasExtended()
-		isOverdue := !d.c.Suspended() && calendar.IsLater(e.At, child.Due)
-		if !isRunning || isOverdue || child.IsAdvisory() {
+		if !isRunning || child.IsAdvisory() || d.isOverdueRequest(child, e.At) {
 			continue
 		}
 		declared := child.Declaration(d.m)
@@ -125,6 +124,16 @@ func (d *decider) followOpinionLimits(e *journal.Entry) error {
 		}
 	}
 	return nil
+}
+
+// isOverdueRequest reports whether child has missed its limit at the given time. It counts that limit again, because
+// child.Due does not follow a day off that was entered after the request.
+func (d *decider) isOverdueRequest(child *casefile.Child, at time.Time) bool {
+	due, err := d.counter().LimitDue(child.Limit, child.RequestedAt, child.Pauses)
+	if err != nil || due.IsZero() {
+		due = child.Due
+	}
+	return !d.c.Suspended() && calendar.IsLater(at, due)
 }
 
 // followOpinionLimit is followOpinionLimits for one opinion, whose declared limits are budget.

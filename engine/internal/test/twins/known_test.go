@@ -332,3 +332,15 @@ func TestDayOffThatMakesAnApplicationPunctualChoosesItsLimitAgain(t *testing.T) 
 		s.has(facts{"value is_late": "false", "due legal": "2026-03-24 17:00:00"})
 	})
 }
+
+// The day off moves the opinion from Monday 30 March to Tuesday, so it is not overdue when its date is corrected.
+func TestOpinionThatADayOffHasKeptInTimeFollowsACorrection(t *testing.T) {
+	tell(t, generate.Choices{"limit of the consultation": "20 working days from noticed"}, func(s *story) {
+		s.does("", "submit", nil)
+		s.closeOn(calendar.DateOf(2026, time.March, 10), east, city)
+		s.advance(time.Date(2026, time.March, 31, 9, 0, 0, 0, vietnam))
+		s.has(facts{"due request police": "2026-03-31 17:00:00"})
+		s.correct(s.number, engine.Correct, input{"noticed": "2026-03-04"})
+		s.has(facts{"due request police": "2026-04-02 17:00:00"})
+	})
+}
