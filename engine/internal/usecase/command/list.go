@@ -217,7 +217,7 @@ func (e *listEdit) place(n int, cells []sentCell) {
 func (e *listEdit) isFree(n int) bool { return n > e.taken && n <= maxChosenNumber }
 
 func (e *listEdit) textNoItem(number string) i18n.Text {
-	return i18n.T("there is no item %s; a removed item's number is not used again, so give a new item the number %d", number, e.taken+1)
+	return i18n.T("there is no item %s; the number of an item that was removed or awaits confirmation is not used again, so give a new item the number %d", number, e.taken+1)
 }
 
 // readCells applies the cells that the command sets one by one.
