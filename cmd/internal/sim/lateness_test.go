@@ -41,7 +41,8 @@ func (l *lateness) afterStep(w *world) {
 			after.History[len(after.History)-1].Calendar != before.History[len(before.History)-1].Calendar
 		isExcused = isExcused || (has(journal.ReceivedEarlier) || has(journal.ReadyEarlier)) && shortensWork(w, after.ID, entries[0].Seq)
 		// An office that reopens its answer takes over the overrun that the requesting case has had since that answer.
-		isPassedToOffice := has(journal.ChildReopened) && overrunOf(after) >= overrunOf(before)
+		// An overrun that was nobody's may become part of the wait for that office.
+		isPassedToOffice := has(journal.ChildReopened) && chargedOverrunOf(after) >= chargedOverrunOf(before)
 		// Any answer, even a mistaken one, lets the step count an extension that was granted during the wait.
 		isFreedByAnswer := has(journal.ChildEnded) && isOverrunOnlyNobodys(before)
 		isAnyExcused = isAnyExcused || isExcused || isPassedToOffice || isFreedByAnswer
@@ -92,14 +93,21 @@ func overrunOf(c *view.CaseDetail) (seconds int64) {
 	return seconds
 }
 
-// isOverrunOnlyNobodys reports whether a case has an overrun, none of which is charged to anybody.
-func isOverrunOnlyNobodys(c *view.CaseDetail) bool {
+// chargedOverrunOf returns the part of [overrunOf] that is charged to somebody.
+func chargedOverrunOf(c *view.CaseDetail) (seconds int64) {
 	for _, row := range c.Breakdown.Steps {
-		if slices.ContainsFunc(row.Charges, func(charge view.Charge) bool { return charge.Party.Kind != view.PartyProcedure }) {
-			return false
+		for _, charge := range row.Charges {
+			if charge.Party.Kind != view.PartyProcedure {
+				seconds += charge.Seconds
+			}
 		}
 	}
-	return overrunOf(c) > 0
+	return seconds
+}
+
+// isOverrunOnlyNobodys reports whether a case has an overrun, none of which is charged to anybody.
+func isOverrunOnlyNobodys(c *view.CaseDetail) bool {
+	return overrunOf(c) > 0 && chargedOverrunOf(c) == 0
 }
 
 // countLateSteps returns the number of steps with an overrun in the time breakdowns of all cases.

@@ -31,6 +31,10 @@ func (w *world) compareSummaries() {
 	for _, district := range sortedKeys(w.districts) {
 		for s, err := range store.AllSummaries(w.ctx, w.store, store.SummaryQuery{District: district}) {
 			w.check(err)
+			// The clock stops for renewals of its own, after which the next one waits for a quarter of an hour.
+			if overdue := w.now.Sub(s.RefreshAt); overdue >= 0 && overdue < quarter {
+				continue
+			}
 			c := w.readCase(s.Case.String())
 			var fresh []string
 			for _, f := range c.Findings {
