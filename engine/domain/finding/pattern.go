@@ -1,9 +1,11 @@
 package finding
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
@@ -20,26 +22,45 @@ type easyFirst struct {
 	easy int // the minimum number of easier cases that must overtake each of them
 	rest int // the percentage of its time limit for which each must lie untouched
 
-	queues map[string][]*queuedCase // the cases at each unit, in order of arrival
+	queued   map[queueKey]*queuedCase
+	arrivals int // how many cases have joined a queue
+	// rivals holds, for each unit, the queued cases that may yet be reported. A backlog has few kinds, so that finishing
+	// a case need not visit those that are no harder.
+	rivals map[string]map[caseKind]map[*queuedCase]bool
+	cal    *calendar.Calendar // in which the cases' budgets were counted
+}
+
+type queueKey struct {
+	unit    string
+	history *history.History
 }
 
 // queuedCase is a case that a unit has received and not yet finished. The easyFirst detector tracks these cases to find
-// units that neglect hard cases in favour of easy ones. Its fields include:
-//
-//   - arrival: the journal entry that brought the case to the unit
-//   - touched: when the case arrived or was last worked on
-//   - reported: whether the case is already part of a finding
+// units that neglect hard cases in favour of easy ones.
 type queuedCase struct {
-	history   *history.History
-	arrival   Citation
-	touched   time.Time
-	overtaken int // how many easier, later cases the unit has finished since this one was last worked on
-	reported  bool
+	queueKey
+	arrival   Citation  // the journal entry that brought the case to the unit
+	order     int       // of its arrival
+	touched   time.Time // when the case arrived or was last worked on
+	overtaken int       // how many easier, later cases the unit has finished since this one was last worked on
+	reported  bool      // the case is already part of a finding
+
+	// These fields are as of the case's last entry.
+	kind   caseKind
+	budget time.Duration
+}
+
+// caseKind is the same for cases that are equally hard. It is zero for a case that is waiting, is suspended or has no
+// time limit.
+type caseKind struct {
+	limit  calendar.Limit
+	budget time.Duration // set instead of limit if that depends on a date, and so has no length to count from now
 }
 
 func (d *easyFirst) fresh() officeDetector {
 	c := *d
-	c.queues = map[string][]*queuedCase{}
+	c.queued = map[queueKey]*queuedCase{}
+	c.rivals = map[string]map[caseKind]map[*queuedCase]bool{}
 	return &c
 }
 
@@ -60,24 +81,58 @@ func (d *easyFirst) observe(s *officeScan) {
 		to = ""
 	}
 
-	queue := d.queues[from]
-	place := slices.IndexFunc(queue, func(q *queuedCase) bool { return q.history == s.history })
-	isQueued := place >= 0 // false if the case has not arrived during this scan, or was resolved
-	switch {
-	case isQueued && from != to:
-		if advances(e) { // a case that is sent back or forwarded, for example, has not been finished
-			d.overtake(s, queue[:place])
+	if s.cal != d.cal {
+		d.cal = s.cal
+		for _, queued := range d.queued {
+			d.classify(s, queued)
 		}
-		d.queues[from] = slices.Delete(queue, place, place+1)
-	case isQueued && (e.ByOfficer() || e.Kind.ChangesState()):
-		// Entering a new step also counts as work on the case, whoever caused it. If the applicant has just replied,
-		// for example, the unit was not neglecting the case before.
-		queue[place].touched = s.now
-		queue[place].overtaken = 0
 	}
 
-	if to != "" && to != from {
-		d.queues[to] = append(d.queues[to], &queuedCase{history: s.history, arrival: s.citation(), touched: s.now})
+	switch queued := d.queued[queueKey{from, s.history}]; {
+	case queued == nil: // the case has not arrived during this scan, or was resolved
+	case from != to:
+		d.dropRival(queued)
+		delete(d.queued, queued.queueKey)
+		if advances(e) { // a case that is sent back or forwarded, for example, has not been finished
+			d.overtake(s, queued)
+		}
+	default:
+		// Entering a new step also counts as work on the case, whoever caused it. If the applicant has just replied,
+		// for example, the unit was not neglecting the case before.
+		if e.ByOfficer() || e.Kind.ChangesState() {
+			queued.touched, queued.overtaken = s.now, 0
+		}
+		d.classify(s, queued)
+	}
+
+	if key := (queueKey{to, s.history}); to != "" && to != from && d.queued[key] == nil {
+		d.arrivals++
+		d.queued[key] = &queuedCase{queueKey: key, arrival: s.citation(), order: d.arrivals, touched: s.now}
+		d.classify(s, d.queued[key])
+	}
+}
+
+// classify puts queued in the right place in d.rivals, or in none.
+func (d *easyFirst) classify(s *officeScan, queued *queuedCase) {
+	d.dropRival(queued)
+	queued.kind, queued.budget = s.kindOf(queued.history.Case), s.budget(queued.history.Case)
+	if queued.reported || queued.kind == (caseKind{}) || queued.history.IsBarred() {
+		return
+	}
+
+	if d.rivals[queued.unit] == nil {
+		d.rivals[queued.unit] = map[caseKind]map[*queuedCase]bool{}
+	}
+	if d.rivals[queued.unit][queued.kind] == nil {
+		d.rivals[queued.unit][queued.kind] = map[*queuedCase]bool{}
+	}
+	d.rivals[queued.unit][queued.kind][queued] = true
+}
+
+func (d *easyFirst) dropRival(queued *queuedCase) {
+	alike := d.rivals[queued.unit][queued.kind]
+	if delete(alike, queued); len(alike) == 0 {
+		delete(d.rivals[queued.unit], queued.kind)
 	}
 }
 
@@ -92,26 +147,30 @@ func advances(e *history.Entry) bool {
 }
 
 // overtake detects a unit that finishes easy cases and neglects harder ones, meaning those with a longer time limit. It
-// is called when the unit finishes a case. earlier lists the unit's unfinished cases that arrived before that one. Each
-// of them that is harder counts as overtaken once more.
+// is called when the unit has finished a case. Each harder case that arrived before that one counts as overtaken once
+// more.
 //
 // Once the number of neglected, unreported cases among them reaches the threshold d.hard, they are reported together in
 // one finding.
-func (d *easyFirst) overtake(scan *officeScan, earlier []*queuedCase) {
-	finishedDifficulty := scan.difficulty(scan.entry.Before)
+func (d *easyFirst) overtake(scan *officeScan, finished *queuedCase) {
+	finishedDifficulty := scan.difficulty(scan.kindOf(scan.entry.Before))
 	if finishedDifficulty == 0 { // not comparable: the case was waiting, was suspended or had no time limit
 		return
 	}
 
 	var neglected []*queuedCase
-	for _, queued := range earlier {
-		// This also skips a queued case that is waiting or has no time limit, because its difficulty is 0.
-		if scan.difficulty(queued.history.Case) <= finishedDifficulty || queued.history.IsBarred() {
+	for kind, alike := range d.rivals[finished.unit] {
+		if scan.difficulty(kind) <= finishedDifficulty {
 			continue
 		}
-		queued.overtaken++
-		if !queued.reported && d.isNeglected(scan, queued) {
-			neglected = append(neglected, queued)
+		for queued := range alike {
+			if queued.order > finished.order {
+				continue
+			}
+			queued.overtaken++
+			if d.isNeglected(scan, queued) {
+				neglected = append(neglected, queued)
+			}
 		}
 	}
 	if len(neglected) < d.hard {
@@ -125,8 +184,10 @@ func (d *easyFirst) overtake(scan *officeScan, earlier []*queuedCase) {
 		Count: len(neglected),
 		Unit:  scan.entry.Before.Assignee.Unit,
 	}
+	slices.SortFunc(neglected, func(a, b *queuedCase) int { return cmp.Compare(a.order, b.order) })
 	for _, queued := range neglected {
 		queued.reported = true
+		d.dropRival(queued)
 		f.Evidence = append(f.Evidence, queued.arrival)
 		if queued.touched.Before(f.From) {
 			f.From = queued.touched
@@ -143,7 +204,7 @@ func (d *easyFirst) isNeglected(s *officeScan, queued *queuedCase) bool {
 		return false
 	}
 	untouched := s.cal.Between(queued.touched, s.now)
-	return untouched*100 >= s.budget(queued.history.Case)*time.Duration(d.rest)
+	return untouched*100 >= queued.budget*time.Duration(d.rest)
 }
 
 // budget returns the total working time allowed for case c, from the start of its timer to the due date. If several
@@ -156,20 +217,23 @@ func (s *officeScan) budget(c *casefile.Case) time.Duration {
 	return s.cal.Between(timer.Started, timer.Due)
 }
 
-// difficulty estimates how hard case c is from the length of its time limit. It returns the working time that the limit
-// would allow if it started now. Cases with the same limit are thus equally hard, whenever they arrived and however
-// they were paused.
-//
-// It returns 0 if c is waiting, is suspended or has no time limit.
-func (s *officeScan) difficulty(c *casefile.Case) time.Duration {
+func (s *officeScan) kindOf(c *casefile.Case) caseKind {
 	allowed := s.budget(c)
-	if allowed <= 0 {
-		return allowed
+	switch {
+	case allowed <= 0:
+		return caseKind{}
+	case lastTimer(c).Limit.IsDated():
+		return caseKind{budget: allowed}
 	}
+	return caseKind{limit: lastTimer(c).Limit.Limit}
+}
 
-	limit := lastTimer(c).Limit
-	if limit.IsDated() { // a fixed date has no length to count from now
-		return allowed
+// difficulty estimates how hard a kind of case is from the length of its time limit. It returns the working time that
+// the limit would allow if it started now. Cases with the same limit are thus equally hard, whenever they arrived and
+// however they were paused. It returns 0 for the zero kind.
+func (s *officeScan) difficulty(kind caseKind) time.Duration {
+	if kind.limit == (calendar.Limit{}) {
+		return kind.budget
 	}
-	return s.cal.Between(s.now, s.dueAfter(limit.Limit, s.now))
+	return s.cal.Between(s.now, s.dueAfter(kind.limit, s.now))
 }
