@@ -139,6 +139,9 @@ func (t *tx) tally(districtID int64, changes map[store.Group]store.Count) error 
 	return nil
 }
 
+// bulkLimit is the page size from which a caller is taken to read all matching summaries.
+const bulkLimit = 256
+
 // summariesStatement returns the SQL for listing case summaries, with an "indexed by" clause that suits the query's
 // filters and order. It chooses the index itself, because SQLite's planner has no statistics. It implements
 // [sqlstore.Dialect.Summaries].
@@ -154,6 +157,10 @@ func summariesStatement(query *store.SummaryQuery) string {
 	switch {
 	case onlyOpen && query.Order == store.ByDue:
 		index = "summary_due where outcome = '' and"
+	case onlyOpen && isOldestFirst && query.After != nil && query.Limit >= bulkLimit:
+		// The caller is reading a backlog, which summary_late would sort again for each page. This index passes over the
+		// ended cases once, and the first page has already skipped the old ones.
+		index = "summary_opened where"
 	case onlyOpen:
 		index = "summary_late where outcome = '' and"
 	case startsAtFirstCase && !query.Changed.From.IsZero():

@@ -30,7 +30,12 @@ func (l *Lister) Count(ctx context.Context, district string, q view.Query) (*int
 	}
 
 	b := builder{Lister: l, query: &q, countsSummaries: isDecidedBySummary(q)}
-	q.Order = view.ByOpening // the order that costs least
+	// Take the order that costs least. The stores index open cases by due date, and would otherwise sort them all again
+	// for each page.
+	q.Order = view.ByOpening
+	if q.Open || q.Report.Pending || q.AnyOverdue || q.ResultOverdue || q.Report.StepLate || q.Unit != "" || q.Officer != "" {
+		q.Order = view.ByDue
+	}
 	loaded := 0
 	isTooCostly := func() bool { return limit > 0 && loaded > limit }
 	err := b.list(ctx, district, func(Item) bool {
