@@ -2,6 +2,7 @@ package finding
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -26,8 +27,14 @@ type easyFirst struct {
 	arrivals int // how many cases have joined a queue
 	// rivals holds, for each unit, the queued cases that may yet be reported. A backlog has few kinds, so that finishing
 	// a case need not visit those that are no harder.
-	rivals map[string]map[caseKind]map[*queuedCase]bool
+	rivals map[string][]*rivalGroup
 	cal    *calendar.Calendar // in which the cases' budgets were counted
+}
+
+// rivalGroup holds one unit's rivals of one kind, in no particular order.
+type rivalGroup struct {
+	kind  caseKind
+	cases []*queuedCase
 }
 
 type queueKey struct {
@@ -39,16 +46,17 @@ type queueKey struct {
 // units that neglect hard cases in favour of easy ones.
 type queuedCase struct {
 	queueKey
-	arrival   Citation  // the journal entry that brought the case to the unit
-	order     int       // of its arrival
-	touched   time.Time // when the case arrived or was last worked on
-	overtaken int       // how many easier, later cases the unit has finished since this one was last worked on
-	reported  bool      // the case is already part of a finding
-
-	// These fields are as of the case's last entry.
-	kind   caseKind
-	budget time.Duration
+	arrival   Citation      // the journal entry that brought the case to the unit
+	order     int           // of its arrival
+	touched   time.Time     // when the case arrived or was last worked on
+	overtaken int           // how many easier, later cases the unit has finished since this one was last worked on
+	reported  bool          // the case is already part of a finding
+	budget    time.Duration // as of the case's last entry
+	group     *rivalGroup   // nil unless the case is a rival
+	index     int           // in group.cases
 }
+
+func byArrival(a, b *queuedCase) int { return cmp.Compare(a.order, b.order) }
 
 // caseKind is the same for cases that are equally hard. It is zero for a case that is waiting, is suspended or has no
 // time limit.
@@ -60,7 +68,7 @@ type caseKind struct {
 func (d *easyFirst) fresh() officeDetector {
 	c := *d
 	c.queued = map[queueKey]*queuedCase{}
-	c.rivals = map[string]map[caseKind]map[*queuedCase]bool{}
+	c.rivals = map[string][]*rivalGroup{}
 	return &c
 }
 
@@ -83,7 +91,7 @@ func (d *easyFirst) observe(s *officeScan) {
 
 	if s.cal != d.cal {
 		d.cal = s.cal
-		for _, queued := range d.queued {
+		for _, queued := range slices.SortedFunc(maps.Values(d.queued), byArrival) {
 			d.classify(s, queued)
 		}
 	}
@@ -115,24 +123,35 @@ func (d *easyFirst) observe(s *officeScan) {
 // classify puts queued in the right place in d.rivals, or in none.
 func (d *easyFirst) classify(s *officeScan, queued *queuedCase) {
 	d.dropRival(queued)
-	queued.kind, queued.budget = s.kindOf(queued.history.Case), s.budget(queued.history.Case)
-	if queued.reported || queued.kind == (caseKind{}) || queued.history.IsBarred() {
+	kind := s.kindOf(queued.history.Case)
+	if queued.reported || kind == (caseKind{}) || queued.history.IsBarred() {
 		return
 	}
 
-	if d.rivals[queued.unit] == nil {
-		d.rivals[queued.unit] = map[caseKind]map[*queuedCase]bool{}
+	groups := d.rivals[queued.unit]
+	i := slices.IndexFunc(groups, func(group *rivalGroup) bool { return group.kind == kind })
+	if i < 0 {
+		i = len(groups)
+		d.rivals[queued.unit] = append(groups, &rivalGroup{kind: kind})
 	}
-	if d.rivals[queued.unit][queued.kind] == nil {
-		d.rivals[queued.unit][queued.kind] = map[*queuedCase]bool{}
-	}
-	d.rivals[queued.unit][queued.kind][queued] = true
+	group := d.rivals[queued.unit][i]
+	queued.budget, queued.group, queued.index = s.budget(queued.history.Case), group, len(group.cases)
+	group.cases = append(group.cases, queued)
 }
 
 func (d *easyFirst) dropRival(queued *queuedCase) {
-	alike := d.rivals[queued.unit][queued.kind]
-	if delete(alike, queued); len(alike) == 0 {
-		delete(d.rivals[queued.unit], queued.kind)
+	group := queued.group
+	if group == nil {
+		return
+	}
+	queued.group = nil
+
+	last := len(group.cases) - 1
+	group.cases[queued.index] = group.cases[last]
+	group.cases[queued.index].index = queued.index
+	group.cases = slices.Delete(group.cases, last, last+1)
+	if last == 0 {
+		d.rivals[queued.unit] = slices.DeleteFunc(d.rivals[queued.unit], func(other *rivalGroup) bool { return other == group })
 	}
 }
 
@@ -159,11 +178,11 @@ func (d *easyFirst) overtake(scan *officeScan, finished *queuedCase) {
 	}
 
 	var neglected []*queuedCase
-	for kind, alike := range d.rivals[finished.unit] {
-		if scan.difficulty(kind) <= finishedDifficulty {
+	for _, group := range d.rivals[finished.unit] {
+		if scan.difficulty(group.kind) <= finishedDifficulty {
 			continue
 		}
-		for queued := range alike {
+		for _, queued := range group.cases {
 			if queued.order > finished.order {
 				continue
 			}
@@ -184,7 +203,7 @@ func (d *easyFirst) overtake(scan *officeScan, finished *queuedCase) {
 		Count: len(neglected),
 		Unit:  scan.entry.Before.Assignee.Unit,
 	}
-	slices.SortFunc(neglected, func(a, b *queuedCase) int { return cmp.Compare(a.order, b.order) })
+	slices.SortFunc(neglected, byArrival)
 	for _, queued := range neglected {
 		queued.reported = true
 		d.dropRival(queued)
