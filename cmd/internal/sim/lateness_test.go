@@ -96,9 +96,10 @@ func overrunOf(c *view.CaseDetail) (seconds int64) {
 // chargedOverrunOf returns the part of [overrunOf] that is charged to somebody.
 func chargedOverrunOf(c *view.CaseDetail) (seconds int64) {
 	for _, row := range c.Breakdown.Steps {
+		seconds += row.OverrunSeconds
 		for _, charge := range row.Charges {
-			if charge.Party.Kind != view.PartyProcedure {
-				seconds += charge.Seconds
+			if charge.Party.Kind == view.PartyProcedure {
+				seconds -= charge.Seconds
 			}
 		}
 	}
