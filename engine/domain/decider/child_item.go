@@ -42,7 +42,8 @@ func (d *decider) recallRemoved() error {
 // checkNoUnaskedItem refuses a correction that adds an item to a case that has its result, if an office would have had
 // to answer about that item. corrected holds the case after the correction.
 func (d *env) checkNoUnaskedItem(corrected *decider) error {
-	if !d.c.Fold.HasResult || !d.isDecided() {
+	isDoneWithoutPaper := d.c.Outcome == procedure.Done && !d.c.Fold.HasDecision // as in givesResult
+	if !isDoneWithoutPaper && !(d.c.Fold.HasResult && d.isDecided()) {
 		return nil
 	}
 

@@ -51,14 +51,17 @@ func TestItemCannotBeAddedWithTheResult(t *testing.T) {
 }
 
 func TestItemCannotBeAddedAfterTheResult(t *testing.T) {
-	w := newTown(t).open(highSt).consult()
-	w.pass("visit.1")
-	w.do("", "cleo", "grant", nil)
-	err := w.try("", engine.Command{Actor: "cleo", Event: engine.Correct, Input: because(input{"premises": []input{highSt, millLane}})})
-	wantRefusal(t, err, "was not asked about the new item")
+	for _, paper := range []string{"issues: result, ", ""} {
+		w := newTown(t, "issues: result, ", paper).open(highSt).consult()
+		w.pass("visit.1")
+		w.do("", "cleo", "grant", nil)
+		added := because(input{"premises": []input{highSt, millLane}})
+		err := w.try("", engine.Command{Actor: "cleo", Event: engine.Correct, Input: added})
+		wantRefusal(t, err, "was not asked about the new item")
 
-	w.do("", "cleo", engine.Correct, because(input{"premises.1.address": "1 High Street"}))
-	w.do("", "mia", engine.Confirm, nil)
+		w.do("", "cleo", engine.Correct, because(input{"premises.1.address": "1 High Street"}))
+		w.do("", "mia", engine.Confirm, nil)
+	}
 }
 
 func TestCorrectionIsRefusedInTheWordsOfTheBranchThatItFails(t *testing.T) {
