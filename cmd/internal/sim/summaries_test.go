@@ -31,7 +31,8 @@ func (w *world) compareSummaries() {
 	for _, district := range sortedKeys(w.districts) {
 		for s, err := range store.AllSummaries(w.ctx, w.store, store.SummaryQuery{District: district}) {
 			w.check(err)
-			// The clock stops for renewals of its own, after which the next one waits for a quarter of an hour.
+			// Skip a summary that fell due less than a quarter of an hour ago. Advancing the clock renews summaries too,
+			// and the engine then waits that long before it renews them again.
 			if overdue := w.now.Sub(s.RefreshAt); overdue >= 0 && overdue < quarter {
 				continue
 			}

@@ -25,8 +25,8 @@ type easyFirst struct {
 
 	queued   map[queueKey]*queuedCase
 	arrivals int // how many cases have joined a queue
-	// rivals holds, for each unit, the queued cases that may yet be reported. A backlog has few kinds, so that finishing
-	// a case need not visit those that are no harder.
+	// rivals holds, for each unit, the queued cases that may yet be reported. They are grouped by kind, so that
+	// finishing a case need not visit those that are no harder.
 	rivals map[string][]*rivalGroup
 	cal    *calendar.Calendar // in which the cases' budgets were counted
 }

@@ -39,8 +39,7 @@ func parentOf(c *view.CaseDetail) *relatedCase {
 // relatives returns the rows for the "Related cases" section of a case's page. They are the case's children, the
 // earlier case that it follows (as an appeal does), and the later cases that follow it.
 //
-// past holds the requests that were replaced, and have left no objection or condition. A list that is edited a few times
-// has more of those than of current ones.
+// Requests that were replaced go in past instead of list, unless their objection or condition still stands.
 func relatives(req *ui.Request, c *view.CaseDetail) (list, past []relatedCase) {
 	newRow := func(relation, number, state string, isVisible bool) relatedCase {
 		relative := relatedCase{Relation: relation, Number: ui.ShortNumber(number), State: state}

@@ -9,8 +9,8 @@ import (
 )
 
 // RequestItem says which item child is about, as in "Premises, no. 2: 2 Mill Lane". It uses the first cell that is not
-// personal, as it was when the office was asked. With onlySent, that must be a cell which the office was sent. A person
-// is never identified by a number or a date.
+// personal, as it was when the office was asked. With onlySent, that must be a cell which the office was sent. If the
+// list's first column is personal, as a name is, only a text will do: "Share: 40" identifies no owner.
 //
 // The result is "" if child is nil or about no item, or if the item is just the office that is asked.
 func (c *Case) RequestItem(child *casefile.Child, onlySent bool) string {

@@ -22,7 +22,7 @@ import (
 // The intended differences are in rollout.md:
 //
 //   - The due dates in [world.settledDues] and [missedDues] stay, and those in [chosenDues] may differ. In the
-//     short form, a step has a share of the total that stays.
+//     short form, a step's limit is a share of the case's. If the case's due date stays, the step's may differ too.
 //   - Whether a late claim began a new turn was decided by the old limit (reference/due-dates.md).
 //   - A route that was taken is not chosen again. If the versions have led to different routes, only the values are
 //     compared.

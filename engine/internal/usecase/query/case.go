@@ -34,8 +34,8 @@ func Case(ctx context.Context, scope snapshot.Scope, ref string) (doc view.CaseD
 	return call.findDetail(ctx, ref)
 }
 
-// CaseForWorker is like [Case], but reads the case from the given store. It leaves out the built-in commands, which a
-// worker cannot return, and whose forms cost more than the rest. That of a transfer lists every district.
+// CaseForWorker is like [Case], but reads the case from the given store. It leaves the built-in commands out of Next,
+// because a worker cannot send them and their forms are costly. For example, a transfer's form lists the districts.
 func CaseForWorker(ctx context.Context, scope snapshot.Scope, from store.Store, ref string) (view.CaseDetail, error) {
 	ctx, call, err := apicall.BeginOver(ctx, scope.WithOutsiders().WithDesks(), from)
 	if err != nil {
