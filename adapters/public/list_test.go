@@ -64,6 +64,20 @@ func TestApplicantFillsInListAndChangesItLater(t *testing.T) {
 	f.expectValue(sent.number(), "rooms", "[map[marks:7 n:1 size:12.5 use:Bếp] map[n:2 size:8 use:Kho]]")
 }
 
+func TestReceiptCodeShowsNoCellOfAList(t *testing.T) {
+	f := newFixtureWithLists(t)
+	rooms := []input{{"use": "Bếp", "size": 12, "tenant": "Lan Anh"}}
+	opened, err := f.Operator().InDistrict("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
+		Actor: "an", Input: input{"owner": "Mai Thị Hoa", "rooms": rooms, "request": engine.OnPaper},
+	}})
+	f.check(err)
+
+	v := f.visit("")
+	form := v.click(v.scan(f.receiptOf(opened.Number)), "Sửa danh sách phòng").expectNone("Lan Anh", "Bếp")
+	v.press(v.press(form.enter("number-cell.rooms.1.size", "14"), "Xem lại").expectNone("Lan Anh"), "Xác nhận")
+	f.expectValue(opened.Number, "rooms", "[map[n:1 size:14 tenant:Lan Anh use:Bếp]]")
+}
+
 func TestApplicantAddsRowsInBrowser(t *testing.T) {
 	b := newFixtureWithLists(t).browse("hoa")
 	scan := filepath.Join(t.TempDir(), "don.pdf")

@@ -129,7 +129,7 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 	if err := x.findFiled(ctx, sub, machine, loaded.Case); err != nil {
 		return nil, err
 	}
-	if err := x.findPersonalCells(ctx, sub, loaded.Case); err != nil {
+	if err := x.findPersonalCells(ctx, sub, machine, loaded.Case); err != nil {
 		return nil, err
 	}
 	if err := sub.readDistricts(ctx, x, machine, loaded.Case); err != nil {

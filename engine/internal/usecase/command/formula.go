@@ -23,7 +23,7 @@ func (x executor) findFormulaInputsForForm(ctx context.Context, sub *submission,
 	if err != nil || !mayRead {
 		return err
 	}
-	if err := x.findPersonalCells(ctx, sub, subject.File); err != nil {
+	if err := x.findPersonalCells(ctx, sub, subject.Machine, subject.File); err != nil {
 		return err
 	}
 	sub.personal, err = x.Node.Cases.FormulaInputs(ctx, subject.Machine, subject.File, nil)

@@ -26,8 +26,13 @@ import (
 // maxChosenNumber bounds the number that a caller can give a new item, so that numbers are left for later items.
 const maxChosenNumber = 999_999
 
-// findPersonalCells sets sub.cells if the command changes a list of file that has personal cells.
-func (x executor) findPersonalCells(ctx context.Context, sub *submission, file *casefile.Case) error {
+// findPersonalCells sets sub.cells if the command changes a list of file that has personal cells. It does nothing for an
+// applicant who is not shown those cells, and who could otherwise test guesses at them.
+func (x executor) findPersonalCells(ctx context.Context, sub *submission, m *procedure.Machine, file *casefile.Case) error {
+	if x.Applicant.IsSet() && (x.Applicant.IsReceipt() || m.Confidential) {
+		return nil
+	}
+
 	isSent := map[string]bool{}
 	for key := range sub.input {
 		isSent[procedure.FieldOf(key)] = true
