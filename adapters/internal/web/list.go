@@ -60,7 +60,7 @@ func NewList(field *view.FormField, given url.Values, lang i18n.Lang) *List {
 		return list
 	}
 
-	list.state.Stored = map[int][]string{}
+	list.state.Stored, list.state.Sums = map[int][]string{}, map[int][]uint32{}
 	for _, item := range field.Items {
 		list.addStored(item, posted, lang)
 	}
@@ -101,24 +101,30 @@ func (l *List) addBoxes(choices []view.Choice, posted *postedList) {
 	})
 }
 
-// addStored adds the row for one of the case's items, unless the user has removed it.
+// addStored adds the row for one of the case's items, unless the user has removed it. A cell that the user has not
+// touched gets the case's value, which a colleague may have changed or erased since the form was shown.
 func (l *List) addStored(item view.FormItem, posted *postedList, lang i18n.Lang) {
 	l.state.Stored[item.N] = slices.Sorted(maps.Keys(item.Cells))
-	shown, wasShown := posted.Stored[item.N]
+	current := map[string]string{}
+	for i, column := range l.Columns {
+		current[column.Name] = typedCell(&l.Columns[i], item.Cells[column.Name], lang)
+	}
+	for _, column := range l.state.Stored[item.N] {
+		l.state.Sums[item.N] = append(l.state.Sums[item.N], checksum(current[column]))
+	}
+
+	_, wasShown := posted.Stored[item.N]
 	if wasShown && !slices.Contains(posted.Rows, item.N) {
 		return
 	}
 
-	cells := map[string]string{}
-	if wasShown { // otherwise the posted row with this number is a new one
-		maps.Copy(cells, posted.cells[item.N])
-	}
-	for i, column := range l.Columns {
-		if cells[column.Name] == "" && !slices.Contains(shown, column.Name) {
-			cells[column.Name] = typedCell(&l.Columns[i], item.Cells[column.Name], lang)
+	for _, column := range l.Columns {
+		// If the item was not shown, the posted row with its number is a new one.
+		if wasShown && !posted.isUntouched(item.N, column.Name) {
+			current[column.Name] = posted.cells[item.N][column.Name]
 		}
 	}
-	l.addRow(ListRow{N: item.N}, cells, item.Hidden)
+	l.addRow(ListRow{N: item.N}, current, item.Hidden)
 }
 
 func (l *List) addRow(row ListRow, cells map[string]string, hidden []string) {

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"encoding/json"
+	"hash/crc32"
 	"net/url"
 	"slices"
 	"strings"
@@ -35,7 +36,42 @@ type listState struct {
 	Next     int              `json:"next,omitempty"`   // the number of the first new item
 	Rows     []int            `json:"rows,omitempty"`   // the numbers of the rows in the form
 	Stored   map[int][]string `json:"stored,omitempty"` // for each of the case's items, the columns that had a value
+	Sums     map[int][]uint32 `json:"sums,omitempty"`   // the checksums of those values, as they were shown
 	Ticked   []string         `json:"ticked,omitempty"` // for check boxes, the case's values
+}
+
+// Limits on a posted listState. The engine judges a list's size, but a small state must not expand to a huge command.
+const (
+	maxRows       = 2 * procedure.MaxItems // allows for rows that somebody else has added to a full list
+	maxColumns    = 32
+	maxNameLength = 128
+)
+
+func (s *listState) isWithinLimits() bool {
+	isTooLong := func(column string) bool { return len(column) > maxNameLength }
+	for _, columns := range s.Stored {
+		if len(columns) > maxColumns || slices.ContainsFunc(columns, isTooLong) {
+			return false
+		}
+	}
+	hasRepeatedRow := len(slices.Compact(slices.Sorted(slices.Values(s.Rows)))) < len(s.Rows)
+	return len(s.Rows) <= maxRows && !hasRepeatedRow
+}
+
+// cleanText returns what was typed in an input without the changes that a browser makes to it.
+func cleanText(typed string) string {
+	return strings.TrimSpace(strings.ReplaceAll(typed, "\r\n", "\n"))
+}
+
+func checksum(typed string) uint32 { return crc32.ChecksumIEEE([]byte(cleanText(typed))) }
+
+// isUntouched reports whether the user has left a cell of one of the case's items as it was shown.
+func (p *postedList) isUntouched(n int, column string) bool {
+	i := slices.Index(p.Stored[n], column)
+	if i < 0 {
+		return p.cells[n][column] == ""
+	}
+	return i < len(p.Sums[n]) && p.Sums[n][i] == checksum(p.cells[n][column])
 }
 
 // A postedList is a [List] as the user sent it, after any Add or Remove.
@@ -51,8 +87,8 @@ func readPosted(form url.Values, number func(typed string) string) map[string]*p
 	for key := range form {
 		if name, isState := strings.CutPrefix(key, statePrefix); isState {
 			list := &postedList{cells: map[int]map[string]string{}, ticks: form[tickPrefix+name]}
-			// The engine judges the size. Allow for rows that somebody else has added to a full list.
-			if json.Unmarshal([]byte(form.Get(key)), &list.listState) == nil && len(list.Rows) <= 2*procedure.MaxItems {
+			err := json.Unmarshal([]byte(form.Get(key)), &list.listState)
+			if err == nil && len(name) <= maxNameLength && list.isWithinLimits() {
 				lists[name] = list
 			}
 		}
@@ -61,7 +97,7 @@ func readPosted(form url.Values, number func(typed string) string) map[string]*p
 	for key := range form {
 		_, name, _ := strings.Cut(key, ".")
 		cell, _ := procedure.ParseCell(name)
-		list, text := lists[cell.List], strings.TrimSpace(strings.ReplaceAll(form.Get(key), "\r\n", "\n"))
+		list, text := lists[cell.List], cleanText(form.Get(key))
 		if list == nil || text == "" || !IsListInput(key) {
 			continue
 		}

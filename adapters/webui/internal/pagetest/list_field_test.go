@@ -182,6 +182,17 @@ func TestListFormKeepsItemThatColleagueAddedMeanwhile(t *testing.T) {
 	l.expectPremises("1 1 High St 120.5 Mai", "2 2 Mill Lane 80 Lan", "3 3 Dock Road 250", "4 4 Quay 40")
 }
 
+func TestListFormKeepsCellThatColleagueChangedMeanwhile(t *testing.T) {
+	l := newTradeCase(t)
+	page := l.page("an", "?do=amend")
+	l.move("", "an", "amend", map[string]any{"premises.1.address": "5 High St", "premises.1.area": 500})
+
+	page = l.sendList("an", page, "cell.premises.1.keeper", "Lan")
+	l.expect(page, page.Code, "The case changed in the meantime")
+	l.sendList("an", page)
+	l.expectPremises("1 5 High St 500 Lan", "2 2 Mill Lane 80")
+}
+
 func TestListFormTakesTwoHundredItems(t *testing.T) {
 	var more []map[string]any
 	for i := range 198 {

@@ -63,6 +63,7 @@ func (v Value) Items(list *procedure.Field) (items []Input, ok bool) {
 		return nil, false
 	case !v.isSlice:
 		texts = strings.FieldsFunc(texts[0], func(r rune) bool { return r == ',' || r == ' ' })
+		texts = texts[:min(len(texts), procedure.MaxItems+1)] // enough to be refused, without looking each one up
 	}
 
 	for _, text := range texts {
