@@ -124,7 +124,7 @@ func (d *easyFirst) observe(s *officeScan) {
 func (d *easyFirst) classify(s *officeScan, queued *queuedCase) {
 	d.dropRival(queued)
 	kind := s.kindOf(queued.history.Case)
-	if queued.reported || kind == (caseKind{}) || queued.history.IsBarred() {
+	if queued.reported || kind == (caseKind{}) {
 		return
 	}
 
@@ -183,7 +183,7 @@ func (d *easyFirst) overtake(scan *officeScan, finished *queuedCase) {
 			continue
 		}
 		for _, queued := range group.cases {
-			if queued.order > finished.order {
+			if queued.order > finished.order || queued.history.IsBarred() {
 				continue
 			}
 			queued.overtaken++
