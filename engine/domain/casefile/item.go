@@ -25,7 +25,7 @@ func (ch *Child) Item() int {
 func (ch *Child) IsFollowUp() bool { return procedure.IsFollowUp(ch.Procedure) }
 
 // IsSameOffice reports whether ch and other went to one office. The request for an item may name only a district, and
-// learns its unit only if that unit objects. Until then it matches each unit of the district.
+// learns its unit only from the answer. Until then it matches each unit of the district.
 func (ch *Child) IsSameOffice(other *Child) bool {
 	namesNoUnit := ch.Item() > 0 && (ch.Unit == "" || other.Unit == "")
 	return ch.District == other.District && (ch.Unit == other.Unit || namesNoUnit)

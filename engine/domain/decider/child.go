@@ -290,7 +290,10 @@ func (d *decider) childEnded(now time.Time) error {
 	entry.Child.Followed = end.Followed
 	entry.Child.IsCrossed = d.isCrossed(child, end)
 	entry.IsSilence = end.IsSilent
-	if child.ForEach != "" && child.Unit == "" && end.Outcome == procedure.Refused {
+	// A follow-up goes to the unit that objected, and the audit checks that no other unit of this district has overruled
+	// it. Which of its units agrees is another district's own affair.
+	agreesAtHome := end.Outcome == procedure.Done && child.District == d.c.District
+	if child.ForEach != "" && child.Unit == "" && (end.Outcome == procedure.Refused || agreesAtHome) {
 		entry.Child.Unit = end.Unit
 	}
 	// If the child's office did the work of one of this case's states, it answers by choosing this case's next

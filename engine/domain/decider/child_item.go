@@ -39,18 +39,22 @@ func (d *decider) recallRemoved() error {
 	return nil
 }
 
-// checkNoUnaskedItem refuses a correction that adds an item to a case that has its result, if an office would have had
-// to answer about that item. corrected holds the case after the correction.
-func (d *env) checkNoUnaskedItem(corrected *decider) error {
+// checkNoUnaskedItem refuses to add an item to a case that has its result, or to give an item another office, if an
+// office would have had to answer about that item. after.facts holds the values after the change.
+func (d *env) checkNoUnaskedItem(after *decider) error {
 	isDoneWithoutPaper := d.c.Outcome == procedure.Done && !d.c.Fold.HasDecision // as in givesResult
-	if !isDoneWithoutPaper && !(d.c.Fold.HasResult && d.isDecided()) {
+	isIssued := d.c.Fold.HasResult && d.isDecided()
+	if !isDoneWithoutPaper && !isIssued {
 		return nil
 	}
 
-	corrected.setFacts(nil, "", corrected.c.At)
-	for _, request := range corrected.missingOpinions(nil) {
-		if request.Item > 0 && !request.IsFollowUp() && !d.c.Value(request.ForEach).HasItem(request.Item) {
-			reason := i18n.T("the result has been issued, and “%s” was not asked about the new item; withdraw the result first, or open a new case", d.officeTitle(request))
+	for _, request := range after.missingOpinions(nil) {
+		if request.Item == 0 || request.IsFollowUp() {
+			continue
+		}
+		office := request.OfficeCell(request.Item)
+		if !d.c.Value(request.ForEach).HasItem(request.Item) || d.c.Value(office) != after.facts.Value(office) {
+			reason := i18n.T("the result has been issued, and “%s” was not asked about this item; reopen the case or reissue the result first, or open a new case", after.officeTitle(request))
 			return d.refuse(casefile.CodeRequired, reason, request.Name)
 		}
 	}

@@ -58,6 +58,20 @@ func (c *Case) followedUp(child *casefile.Child) *casefile.Child {
 	return child
 }
 
+// fateOfItem tells the office of the follow-up c what has become of its item. request is parent's record of c.
+func (c *Case) fateOfItem(parent *casefile.Case, request *casefile.Child) string {
+	// The item may be the office itself, which must not think that what it objected to is gone.
+	if list := c.Machine.Field(request.ForEach); list != nil && list.IsSet() {
+		if value := c.item(list, request.Item(), c.File.Data, c.publicText).String(); value != "" {
+			return c.tr("“%s” has been taken off the list “%s”, but the application goes on.", value, c.fieldTitle(list.Name))
+		}
+	}
+	if parent.Value(request.ForEach).HasItem(request.Item()) {
+		return c.tr("The item is still in the application, but goes to another office if you agree.")
+	}
+	return c.tr("The item has been removed from the application.")
+}
+
 // aboutItem returns [Case.RequestItem] as a suffix in parentheses, or "". child may be nil.
 func (c *Case) aboutItem(child *casefile.Child) string {
 	item := c.RequestItem(child, false)

@@ -63,6 +63,11 @@ func (c *Case) EarlierAnswer(parent *casefile.Case) (found *casefile.Child) {
 		return nil
 	}
 
+	asked := *own
+	if own.Item() > 0 && own.Unit == "" && own.District == parent.District { // its own procedure has chosen the unit
+		asked.Unit = c.File.Assignee.Unit
+	}
+
 	var answers []*casefile.Child
 	for _, objection := range parent.Predecessor.Objections { // also those that are only a warning
 		answers = append(answers, casefile.AnsweredWith(objection, procedure.Refused))
@@ -71,7 +76,7 @@ func (c *Case) EarlierAnswer(parent *casefile.Case) (found *casefile.Child) {
 		if earlier == own {
 			break
 		}
-		if earlier.Name == own.Name && earlier.IsSameOffice(own) && (parent.Objects(earlier) || parent.SetsCondition(earlier)) {
+		if earlier.Name == own.Name && earlier.IsSameOffice(&asked) && (parent.Objects(earlier) || parent.SetsCondition(earlier)) {
 			found = earlier
 		}
 	}
@@ -92,11 +97,7 @@ func (c *Case) OwnAnswer(parent *casefile.Case, earlier *casefile.Child, number,
 	doc.ObjectionStands, doc.ObjectionReason = true, words
 	doc.Objection = c.tr("This office objected on %s, in request %s. That objection still stands; agreeing now withdraws it.", day, number)
 	if own := parent.Child(c.File.ID); own.IsFollowUp() {
-		fate := c.tr("The item has been removed from the application.")
-		if parent.Value(own.ForEach).HasItem(own.Item()) {
-			fate = c.tr("The item is still in the application, but goes to another office if you agree.")
-		}
-		doc.Objection = fate + " " + doc.Objection
+		doc.Objection = c.fateOfItem(parent, own) + " " + doc.Objection
 	}
 	return doc
 }

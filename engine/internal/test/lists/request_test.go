@@ -57,7 +57,7 @@ func TestItemCannotBeAddedAfterTheResult(t *testing.T) {
 		w.do("", "cleo", "grant", nil)
 		added := because(input{"premises": []input{highSt, millLane}})
 		err := w.try("", engine.Command{Actor: "cleo", Event: engine.Correct, Input: added})
-		wantRefusal(t, err, "was not asked about the new item")
+		wantRefusal(t, err, "was not asked about this item")
 
 		w.do("", "cleo", engine.Correct, because(input{"premises.1.address": "1 High Street"}))
 		w.do("", "mia", engine.Confirm, nil)
@@ -92,12 +92,35 @@ func TestObjectorIsRemindedAndIsNotTakenForAnotherOffice(t *testing.T) {
 }
 
 func TestObjectorLearnsWhatBecameOfItsItem(t *testing.T) {
+	w := newTown(t, "      hazards:", "      office: {type: enum, values: [fire, health], title: Office}\n      hazards:",
+		"for_each: offices, at: item,", "for_each: premises, at: item.office,")
+	w.open(input{"address": "1 High St", "area": 80, "office": "fire"}, input{"address": "2 Quay", "area": 80, "office": "health"})
+	w.consult().do("opinion.1", "fred", "object", because(input{}))
+	w.amend(input{"premises.1.office": "health"})
+	w.wantReminder("The item is still in the application, but goes to another office if you agree.")
+	w.amend(nil, "premises.1")
+	w.wantReminder("The item has been removed from the application.")
+}
+
+func TestUntickedOfficeIsNotToldThatItsConcernIsGone(t *testing.T) {
 	w := newTown(t, "needs: [premises]}", `needs: ["premises?", "offices?"]}`).open(highSt).consult("fire")
 	w.do("opinion.1", "fred", "object", because(input{}))
-	w.amend(input{"offices.1": "health"})
-	w.wantReminder("The item is still in the application, but goes to another office if you agree.")
 	w.amend(nil, "offices.1")
-	w.wantReminder("The item has been removed from the application.")
+	w.wantReminder("“Fire service” has been taken off the list “Offices to ask”, but the application goes on.")
+}
+
+func TestTransitionAfterTheResultAddsNoItemAndCorrectionSwapsNoOffice(t *testing.T) {
+	w := newTown(t, "issues: result, to: granted}", "issues: result, to: ready}", "  granted: {",
+		"  ready: {owner: clerk, duty: Hand over, within: 1 working day, transitions: {give: {title: Give, to: granted}}}\n  granted: {")
+	w.open(highSt).consult("fire").pass("visit.1")
+	w.do("opinion.1", "fred", "agree", nil)
+	w.do("", "cleo", "grant", nil)
+
+	err := w.try("", engine.Command{Actor: "cleo", Event: "amend", Input: input{"premises": []input{highSt, millLane}}})
+	wantRefusal(t, err, "was not asked about this item")
+	err = w.try("", engine.Command{Actor: "cleo", Event: engine.Correct, Input: because(input{"offices.1": "police"})})
+	wantRefusal(t, err, "“Police” was not asked")
+	w.do("", "cleo", "give", nil)
 }
 
 // wantReminder checks what the office of the latest request is told about its earlier objection.
