@@ -5,10 +5,12 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/applicant"
 )
 
 // newFixtureWithLists returns a ward whose permit lists rooms and trades. The applicant can change the rooms later.
@@ -76,6 +78,25 @@ func TestReceiptCodeShowsNoCellOfAList(t *testing.T) {
 	form := v.click(v.scan(f.receiptOf(opened.Number)), "Sửa danh sách phòng").expectNone("Lan Anh", "Bếp")
 	v.press(v.press(form.enter("number-cell.rooms.1.size", "14"), "Xem lại").expectNone("Lan Anh"), "Xác nhận")
 	f.expectValue(opened.Number, "rooms", "[map[n:1 size:14 tenant:Lan Anh use:Bếp]]")
+}
+
+// An item without a number keeps that of an item with the same cells, which would tell that a guess was right.
+func TestReceiptCodeCannotTestAGuessAtACell(t *testing.T) {
+	f := newFixtureWithLists(t)
+	rooms := []input{{"use": "Bếp", "size": 12, "tenant": "Lan Anh"}}
+	opened, err := f.Operator().InDistrict("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
+		Actor: "an", Input: input{"owner": "Mai Thị Hoa", "rooms": rooms, "request": engine.OnPaper},
+	}})
+	f.check(err)
+
+	holder, err := applicant.WithReceipt(t.Context(), f.Engine, opened.Number, f.receiptOf(opened.Number).Code)
+	f.check(err)
+	shown, err := holder.Case(t.Context(), opened.Number)
+	f.check(err)
+	amend := slices.IndexFunc(shown.Actions, func(a applicant.Action) bool { return a.Event == "amend" })
+	_, err = holder.Do(t.Context(), opened.Number, shown.Actions[amend].ID, input{"rooms": rooms})
+	f.check(err)
+	f.expectValue(opened.Number, "rooms", "[map[n:2 size:12 tenant:Lan Anh use:Bếp]]")
 }
 
 func TestApplicantAddsRowsInBrowser(t *testing.T) {

@@ -1,6 +1,8 @@
 package lists
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -81,14 +83,28 @@ func TestObjectorIsRemindedAndIsNotTakenForAnotherOffice(t *testing.T) {
 	w.wantReminder("This office objected")
 	w.pass("visit.1")
 	w.do("", "cleo", "grant", nil)
-
-	verdict, err := audit.Replay(t.Context(), w.Store, audit.Options{Calendars: procedures.Calendar})
-	Must(t, err)
-	for _, listed := range verdict.Findings {
-		if listed.Check == auditview.CheckRebinding {
-			t.Errorf("the audit lists an honest clerk: %+v", listed)
-		}
+	if w.auditListsRebinding() {
+		t.Error("the audit lists an honest clerk")
 	}
+}
+
+func TestAuditListsAnObjectionThatAnotherUnitOverruled(t *testing.T) {
+	w := newTown(t, "at: inspector, ", "").open(highSt).consult()
+	w.fail("visit.1")
+	w.Load(strings.NewReplacer("inspector: standards", "inspector: fire", "[fire]", "[fire, inspector]").Replace(fmt.Sprintf(townFile, "ward")))
+	w.amend(input{"premises.1.address": "5 High St"})
+	w.do("visit.1", "fred", "pass", input{"found": 0})
+	w.do("", "cleo", "grant", nil)
+	if !w.auditListsRebinding() {
+		t.Error("the audit does not list that the fire service has overruled the inspectors")
+	}
+}
+
+func (w *town) auditListsRebinding() bool {
+	w.T.Helper()
+	verdict, err := audit.Replay(w.T.Context(), w.Store, audit.Options{Calendars: procedures.Calendar})
+	Must(w.T, err)
+	return slices.ContainsFunc(verdict.Findings, func(f auditview.AuditFinding) bool { return f.Check == auditview.CheckRebinding })
 }
 
 func TestObjectorLearnsWhatBecameOfItsItem(t *testing.T) {
