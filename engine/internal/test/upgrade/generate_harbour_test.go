@@ -154,12 +154,14 @@ roles:
   pilot: [pilots]
 procedures:
   boat-licence: {version: 1}
+  boat-survey: {version: 1}
+  fleet-licence: {version: 1}
   mooring: {version: 1}
 `
 
 // foundHarbour loads the district harbour on 9 November, and opens the cases that need a night to pass.
 func (g generator) foundHarbour() {
-	for _, text := range []string{mooring, boatLicence} {
+	for _, text := range []string{mooring, boatLicence, boatSurvey, fleetLicence} {
 		get(admin.For(g.eng.Operator()).Publish(g.ctx, source.File{Name: "procedure.yaml", Text: []byte(text)}))
 	}
 	g.load(harbour, admin.LoadOptions{})
@@ -190,6 +192,7 @@ func (g generator) fillHarbour() {
 	g.do("harbour/opinion", "dao", "agree", because("Only at high tide"))
 	g.changeValues()
 	g.changePayments()
+	g.fileFleet()
 
 	g.openBoatLicence("harbour/reissued", nil)
 	g.handOver("harbour/reissued")

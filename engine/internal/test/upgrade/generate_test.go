@@ -446,7 +446,7 @@ func (g generator) moveOn() {
 		{Case: "task-failed", Officer: "an", Event: "searched"},
 		{Case: "task-leased", Officer: "an", Event: "take_over"},
 	}
-	for _, m := range slices.Concat(wardTransitions, townTransitions, harbourTransitions) {
+	for _, m := range slices.Concat(wardTransitions, townTransitions, harbourTransitions, fleetTransitions) {
 		g.do(m.Case, m.Officer, m.Event, m.Values)
 		check(g.eng.RunOnce(g.ctx))
 		m.State = g.state(g.t, m.Case)

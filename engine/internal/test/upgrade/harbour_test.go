@@ -17,7 +17,7 @@ import (
 // harbourRelease is the first release whose fixture has what this file checks.
 const harbourRelease = "0.12.0"
 
-// cashBookRelease is the first release that records refunds, and whose migrations compute a fee again.
+// cashBookRelease is the first release that records refunds and lists, and whose migrations compute a fee again.
 const cashBookRelease = "0.13.0"
 
 // dues returns the due dates of the timers of a case, in Viet Nam's time.
@@ -109,8 +109,22 @@ func (in *installation) checkBookOfFees(t *testing.T) {
 	}
 	if !in.predates(cashBookRelease) {
 		want[in.want.Cases["harbour/refunded"]] = []row{{monday + 1, boatFee}, {monday + 1, -9000}}
+		want[in.want.Cases["harbour/fleet"]] = []row{{monday + 1, fleetFee}}
 	}
 	equal(t, "the payments", got, want)
+}
+
+// checkLists checks a list whose second item was removed after it had failed its survey.
+func (in *installation) checkLists(t *testing.T) {
+	fleet := in.read(t, "harbour/fleet")
+	equal(t, "the boats", fleet.Values.Text("boats"),
+		"[map[defects:1 mark:HP-1 metres:10 n:1 skipper:Lý Văn Sóng] map[mark:HP-3 metres:25 n:3]]")
+	equal(t, "the offices", fleet.Values.Text("offices"), "[pilot]")
+	equal(t, "the fee for 35 metres", fleet.Values.Text("fee_due"), "35000")
+
+	followUp := in.read(t, "harbour/survey.2")
+	equal(t, "the boat of the follow-up", followUp.Values.Text("boats"), "[map[mark:HP-2 n:2]]")
+	equal(t, "the objection that stands", followUp.EarlierObjections[0].ObjectionReason, "The hull leaks")
 }
 
 // checkDesk checks a reissue, a declined application, a part of a supplement, and a call to an applicant.

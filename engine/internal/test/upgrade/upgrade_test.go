@@ -76,6 +76,9 @@ func TestReleasedFixturesUpgradeReplayAndKeepWorking(t *testing.T) {
 			t.Run("tasks", in.checkTasks)
 			t.Run("leave and webhooks", in.checkLeaveAndWebhooks)
 		}
+		if !f.predates(cashBookRelease) {
+			t.Run("lists", in.checkLists)
+		}
 
 		if !testenv.Full() && f.release != oldest && f.release != latest {
 			return
