@@ -58,7 +58,7 @@ func (d *env) isRemovable(field *procedure.Field) bool {
 // whyIndispensable returns why the command may not remove the value of field, or a zero text if it may.
 func (d *env) whyIndispensable(field *procedure.Field) i18n.Text {
 	trans := d.m.State(d.c.State).Transition(d.cmd.Event) // nil for a correction
-	isCell := procedure.FieldOf(field.Name) != field.Name
+	isCell := procedure.IsCell(field.Name)
 	switch {
 	case field.Type == procedure.List:
 		return i18n.T("it is a list; remove its items instead")

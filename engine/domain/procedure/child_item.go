@@ -148,7 +148,7 @@ func (c *Child) Cells() []string {
 		mapSlice(c.With, func(p Pair) string { return p.From }),
 		mapSlice(c.Returns, func(p Pair) string { return p.To }),
 	)
-	return slices.DeleteFunc(names, func(name string) bool { return FieldOf(name) == name })
+	return slices.DeleteFunc(names, func(name string) bool { return !IsCell(name) })
 }
 
 // FollowUp returns the opinion that asks the office whether it still objects, after c's item was removed or went to

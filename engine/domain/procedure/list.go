@@ -101,6 +101,9 @@ func (c Cell) String() string {
 	return c.List + "." + strconv.Itoa(c.Item) + "." + c.Column
 }
 
+// IsCell reports whether name is that of a list's cell or item.
+func IsCell(name string) bool { return FieldOf(name) != name }
+
 // FieldOf returns the name of the list if name is that of a cell, and otherwise name itself.
 func FieldOf(name string) string {
 	if cell, isCell := ParseCell(name); isCell {

@@ -97,7 +97,7 @@ func (d *District) title(titles map[string]i18n.Text, name string) string {
 
 // fieldTitle returns the title of the named field or cell in the reader's language, or name itself if it has none.
 func (c *Case) fieldTitle(name string) string {
-	if procedure.FieldOf(name) != name {
+	if procedure.IsCell(name) {
 		return cmp.Or(Deref(c.Machine.Field(name)).Title.In(c.Lang), name)
 	}
 	return c.title(c.Labels.Data, name)

@@ -193,7 +193,7 @@ func (c *Case) itemChanges(
 // has only its hash. Unless c.History is loaded, it gives the size of a list instead of the items that came and went.
 func (c *Case) valueClauses(seq int64, values []journal.FieldValue) (clauses []string) {
 	isComparable := seq <= int64(len(c.History.Written())) && slices.ContainsFunc(values, func(v journal.FieldValue) bool {
-		return v.Value.Type == procedure.List || (isCell(v.Name) && !v.Commitment.IsZero())
+		return v.Value.Type == procedure.List || (procedure.IsCell(v.Name) && !v.Commitment.IsZero())
 	})
 	if isComparable {
 		var items []itemChange
@@ -204,7 +204,7 @@ func (c *Case) valueClauses(seq int64, values []journal.FieldValue) (clauses []s
 	for i, value := range values {
 		if value.Commitment.IsZero() {
 			clauses = append(clauses, c.fieldTitle(value.Name)+": "+c.value(&values[i]))
-		} else if isComparable && isCell(value.Name) {
+		} else if isComparable && procedure.IsCell(value.Name) {
 			clauses = append(clauses, c.fieldTitle(value.Name)+": "+c.tr("value::changed"))
 		}
 	}
@@ -216,10 +216,8 @@ func (c *Case) addListChanges(brief *view.EntryBrief, e *journal.Entry) {
 	if e.Kind == journal.Opened || e.Correction != nil || e.Actor == journal.Engine || e.IsFromParent() {
 		return
 	}
-	isOther := func(v journal.FieldValue) bool { return v.Value.Type != procedure.List && !isCell(v.Name) }
+	isOther := func(v journal.FieldValue) bool { return v.Value.Type != procedure.List && !procedure.IsCell(v.Name) }
 	for _, clause := range c.valueClauses(e.Seq, slices.DeleteFunc(slices.Clone(e.Data), isOther)) {
 		brief.Documents = append(brief.Documents, view.EntryDocument{Title: clause})
 	}
 }
-
-func isCell(name string) bool { return procedure.FieldOf(name) != name }

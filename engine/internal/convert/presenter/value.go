@@ -35,7 +35,7 @@ func (c *Case) TypedValues() view.Values {
 	data := c.current().Data
 	for i := range data {
 		fieldValue := &data[i]
-		if isCell(fieldValue.Name) { // it is part of its list
+		if procedure.IsCell(fieldValue.Name) { // it is part of its list
 			continue
 		}
 		if value := c.typed(data, fieldValue); value != nil {
@@ -103,7 +103,7 @@ func (c *Case) fields(values map[string]string) []view.Value {
 	data := c.current().Data
 	for _, fieldValue := range data {
 		value, ok := values[fieldValue.Name]
-		if !ok || isCell(fieldValue.Name) { // not ok if not requested, or a personal value that was erased or not loaded
+		if !ok || procedure.IsCell(fieldValue.Name) { // not ok if not requested, or a personal value that was erased or not loaded
 			continue
 		}
 		if fieldValue.Value.Type == procedure.List {
@@ -140,7 +140,7 @@ func (c *Case) ListedValues() []view.ListedValue {
 	list := []view.ListedValue{}
 	for i := range data {
 		fieldValue := &data[i]
-		if isCell(fieldValue.Name) { // it is part of its list
+		if procedure.IsCell(fieldValue.Name) { // it is part of its list
 			continue
 		}
 

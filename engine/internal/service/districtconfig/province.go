@@ -60,7 +60,7 @@ func (svc *Service) DistrictDiagnostics(
 // DiagnosticKey returns the key under which [Service.DistrictDiagnostics] reports text as the value of the named field or
 // cell. A cell is identified by its column and text, because a new item has no number yet.
 func DiagnosticKey(field, text string) string {
-	if procedure.FieldOf(field) == field {
+	if !procedure.IsCell(field) {
 		return field
 	}
 	return procedure.ColumnOf(field) + "=" + text

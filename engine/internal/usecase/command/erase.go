@@ -233,7 +233,7 @@ func (s *submission) nameToErase(m *procedure.Machine, erasable namematch.Candid
 	for _, document := range m.Documents {
 		all.Add(document.Name, false, document.Title)
 	}
-	if cell := m.Field(typed); cell != nil && isCell(typed) {
+	if cell := m.Field(typed); cell != nil && procedure.IsCell(typed) {
 		all.Add(typed, false, cell.Title)
 	}
 
