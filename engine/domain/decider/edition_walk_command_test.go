@@ -41,6 +41,8 @@ func (w *editionWalk) drawEvent(f *walkedCase) string {
 		return drawOne(w, f.m.Events...).Name
 	case c.Pending != nil && !w.oneIn(3):
 		return drawOne(w, journal.EventConfirm, journal.EventConfirm, journal.EventConfirm, journal.EventDecline)
+	case w.edition.KeepsCashBook() && f.m.Field(procedure.FeePaid) != nil && w.oneIn(4):
+		return drawOne(w, journal.EventPay, journal.EventRefund, journal.EventPayOut)
 	case c.HasMissedLimit() && c.ResultTransition(f.m).Seq > 0 && w.oneIn(2):
 		return journal.EventReadyEarlier
 	case c.MayTakeBack(w.now) && w.oneIn(6):
@@ -250,8 +252,10 @@ func (w *editionWalk) fillBuiltin(f *walkedCase, cmd *Command) {
 		keys = append(keys, drawOne(w, w.drawCorrected(f)...))
 	case journal.EventReceivedEarlier, journal.EventReadyEarlier:
 		keys = append(keys, casefile.StatedName)
-	case journal.EventPay, journal.EventRefund:
-		cmd.Sum = drawOne[int64](w, 0, 1, 1000, 5000)
+	case journal.EventPay:
+		keys, cmd.Sum = nil, drawOne[int64](w, 0, 1, 1000, 5000)
+	case journal.EventRefund:
+		cmd.Sum = drawOne[int64](w, 0, 1, 1, 1000)
 	case journal.EventPayOut:
 		keys = nil
 	case journal.EventVoid:
@@ -347,7 +351,9 @@ func (w *editionWalk) drawUnit(f *walkedCase, cmd *Command) string {
 
 // omit removes from a command the input that a form or a refusal calls key.
 func (w *editionWalk) omit(cmd *Command, key string) {
-	cmd.Inputs = slices.DeleteFunc(cmd.Inputs, func(in journal.Input) bool { return in.Name == key })
+	cmd.Inputs = slices.DeleteFunc(cmd.Inputs, func(in journal.Input) bool {
+		return in.Name == key || procedure.FieldOf(in.Name) == key
+	})
 	cmd.Documents = slices.DeleteFunc(cmd.Documents, func(d journal.Document) bool { return d.Name == key })
 	cmd.Amounts = slices.DeleteFunc(cmd.Amounts, func(a Amount) bool { return casefile.ExtendPrefix+a.Timer == key })
 	cmd.Units = slices.DeleteFunc(cmd.Units, func(u ChildUnit) bool { return casefile.UnitPrefix+u.Child == key })
@@ -372,6 +378,8 @@ func (w *editionWalk) give(f *walkedCase, cmd *Command, key string) {
 	fresh := committed(fmt.Sprint("value ", w.below(1000)))
 	day := w.CalendarAt(w.now).DateOf(w.now) + calendar.Date(w.below(16)-1)
 	switch field := f.m.Field(key); {
+	case field != nil && field.Type == procedure.List:
+		w.giveList(f, cmd, field)
 	case field != nil:
 		input := journal.Input{Name: key, Text: w.drawValue(field, day)}
 		if field.Personal {
@@ -420,6 +428,26 @@ func (w *editionWalk) give(f *walkedCase, cmd *Command, key string) {
 		unit := drawOne(w, w.org.At(w.now).BoundUnits(f.m.Name, roleOfChild(f.m, child))...)
 		cmd.Units = append(cmd.Units, ChildUnit{child, unit})
 	}
+}
+
+// giveList may remove an item of a list, change a cell of another, and add one.
+func (w *editionWalk) giveList(f *walkedCase, cmd *Command, list *procedure.Field) {
+	items := f.c.Value(list.Name).Items()
+	giveCell := func(n int, column procedure.Field) { w.give(f, cmd, list.Cell(n, column.Name).Name) }
+	if removed := drawOne(w, items.Numbers...); w.oneIn(3) {
+		items.Numbers = slices.DeleteFunc(items.Numbers, func(n int) bool { return n == removed })
+	}
+	if len(items.Numbers) > 0 && w.oneIn(3) {
+		giveCell(drawOne(w, items.Numbers...), drawOne(w, list.Columns...))
+	}
+	if len(items.Numbers) == 0 || w.oneIn(2) {
+		items.Last = f.c.LastItem(list.Name) + 1
+		items.Numbers = append(items.Numbers, items.Last)
+		for _, column := range list.Columns {
+			giveCell(items.Last, column)
+		}
+	}
+	cmd.Inputs = append(cmd.Inputs, journal.Input{Name: list.Name, Text: items.Value().Text})
 }
 
 func roleOfChild(m *procedure.Machine, name string) string {
