@@ -56,7 +56,7 @@ type buildInfo struct {
 }
 
 // developmentVersion is the version that is reported if the binary records no version.
-const developmentVersion = "0.12.0 (development)"
+const developmentVersion = "0.13.0 (development)"
 
 // describeBuild extracts the version and the git commit from info, which may be nil. If info has neither, as after a
 // build with -buildvcs=false, describeBuild asks git for the current commit of the source folder.

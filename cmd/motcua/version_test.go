@@ -25,7 +25,7 @@ func TestVersionReportsReleaseCommitAndModifiedState(t *testing.T) {
 	}
 	git("init")
 	git("commit", "--allow-empty", "--message", "first")
-	nowAt := "0.12.0 (development), built from " + checkout + " (now at commit " + git("rev-parse", "HEAD")[:12]
+	nowAt := "0.13.0 (development), built from " + checkout + " (now at commit " + git("rev-parse", "HEAD")[:12]
 	inside := filepath.Join(checkout, "copy")
 	must(t, os.Mkdir(inside, 0o700))
 
@@ -39,10 +39,10 @@ func TestVersionReportsReleaseCommitAndModifiedState(t *testing.T) {
 	revision := debug.BuildSetting{Key: "vcs.revision", Value: "0123456789abcdef0123456789abcdef01234567"}
 	check("v0.5.1", checkout, "v0.5.1")
 	check("v0.5.1 (commit 0123456789ab)", checkout, "v0.5.1", revision, debug.BuildSetting{Key: "vcs.modified", Value: "false"})
-	check("0.12.0 (development) (commit 0123456789ab, modified)", checkout, "(devel)",
+	check("0.13.0 (development) (commit 0123456789ab, modified)", checkout, "(devel)",
 		revision, debug.BuildSetting{Key: "vcs.modified", Value: "true"})
 	check(nowAt+")", checkout, "(devel)")
-	check("0.12.0 (development)", inside, "(devel)") // the commit would be another project's
+	check("0.13.0 (development)", inside, "(devel)") // the commit would be another project's
 	must(t, os.WriteFile(filepath.Join(checkout, "new.go"), nil, 0o600))
 	check(nowAt+", modified)", checkout, "(devel)")
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds a release from the checkout that contains this script.
 #
-#   cmd/motcua/release/build.sh VERSION [FOLDER]     VERSION is like v0.12.0; FOLDER defaults to dist
+#   cmd/motcua/release/build.sh VERSION [FOLDER]     VERSION is like v0.13.0; FOLDER defaults to dist
 #
 # The script writes an archive with third-party notices for each platform in MOTCUA_PLATFORMS. For
 # Linux, it also writes a Debian package and a container image. SHA256SUMS lists all the files.
