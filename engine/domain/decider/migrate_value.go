@@ -12,8 +12,8 @@ import (
 // migrateValues adds to the Migrated entry e the values that the formulas of the new version, d.m, give. It refuses the
 // migration if a formula fails.
 //
-// A fee that an officer has typed stays. A formula on personal data is not evaluated, because two answers could give the
-// personal value away.
+// A fee that an officer has typed stays, and one that is paid in full does not rise. A formula on personal data is not
+// evaluated, because two answers could give the personal value away.
 func (d *decider) migrateValues(e *journal.Entry, oldVersion *procedure.Machine) error {
 	fee, formula := journal.FindFieldValue(d.c.Data, procedure.FeeDue), d.m.Formula(procedure.FeeDue)
 	hasOtherFormula := fee != nil && formula != nil && !formula.Equal(oldVersion.Formula(procedure.FeeDue))
@@ -24,6 +24,7 @@ func (d *decider) migrateValues(e *journal.Entry, oldVersion *procedure.Machine)
 
 	isTyped := fee != nil && fee.Source != journal.Computed && fee.Source != journal.Kept
 	e.Migration.KeepsFee = hasOtherFormula && isTyped
+	isPaidInFull := fee != nil && d.c.HasCoveredFee() && d.c.Covers(fee.Value)
 
 	facts := &casefile.Facts{Case: d.c, Draft: e, Instant: e.At, Calendar: d.cal}
 	for _, formula := range d.m.Formulas {
@@ -39,6 +40,10 @@ func (d *decider) migrateValues(e *journal.Entry, oldVersion *procedure.Machine)
 		result, err := d.evaluate(formula, inputs)
 		if err != nil {
 			return d.refuseMigration("formula", i18n.T("under the new version, %s", asRefusal(err).Reason))
+		}
+		if name == procedure.FeeDue && isPaidInFull && !result.IsRemoval() && !d.c.Covers(result.Value) {
+			e.Migration.KeepsFee = true
+			continue
 		}
 		d.putComputed(e, result, !result.IsRemoval() || d.c.IsComputed(name))
 	}

@@ -36,7 +36,7 @@ type Migration struct {
 	// version changes the condition of a transition.
 	WaivedConditions []string
 	// KeepsFee reports that the new version has another formula for the fee, and that the case keeps its amount. With
-	// [Edition.MigratesFormulas], that is so only for an amount that an officer has typed.
+	// [Edition.MigratesFormulas], that is so only if an officer has typed the amount, or it is paid and would rise.
 	KeepsFee bool
 }
 

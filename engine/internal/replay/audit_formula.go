@@ -14,17 +14,19 @@ func (ca *caseAudit) computedFeeActs() (acts []act) {
 	hasFee, isOnPaper := false, false
 	for i := range ca.entries {
 		entry := &ca.entries[i]
-		what := ca.feeChange(entry, isOnPaper)
+		what, by := ca.feeChange(entry, isOnPaper), entry.Actor
+		switch {
+		case entry.Migration != nil && isOnPaper:
+			what, by = ca.migratedFee(entry), entry.Migration.By
+		case entry.Correction != nil:
+			by = entry.Correction.By
+		}
 		hasFee = hasFee || (journal.FindFieldValue(entry.Data, procedure.FeeDue) != nil && !entry.Kind.IsAnnotation())
 		isOnPaper = isOnPaper || (hasFee && (entry.Issues(procedure.Receipt) || entry.Issues(procedure.Notice)))
 		if what.IsZero() {
 			continue
 		}
 
-		by := entry.Actor
-		if entry.Correction != nil {
-			by = entry.Correction.By
-		}
 		changed := evidenceAct(auditview.CheckFee, entry, by, i18n.T("replaced, lowered or removed a fee"))
 		changed.row = ca.rowOfEntry(entry, what)
 		acts = append(acts, changed)
@@ -41,6 +43,23 @@ func (ca *caseAudit) computedFeeActs() (acts []act) {
 	return acts
 }
 
+// migratedFee says how the migration in entry lowered the fee, or returns the zero Text.
+func (ca *caseAudit) migratedFee(entry *journal.Entry) i18n.Text {
+	fee := journal.FindFieldValue(entry.Data, procedure.FeeDue)
+	if fee == nil || fee.IsRemoval() {
+		return i18n.Text{}
+	}
+	old := journal.FindFieldValue(ca.replay.CaseBefore(ca.history, entry.Seq).Data, procedure.FeeDue)
+	if old == nil || !fee.Value.IsLess(old.Value) {
+		return i18n.Text{}
+	}
+	return i18n.T("a migration lowered the fee from %s to %s after a paper had shown it", ca.feeText(old), ca.feeText(fee))
+}
+
+func (ca *caseAudit) feeText(fee *journal.FieldValue) i18n.Text {
+	return casefile.MoneyText(fee.Input().Text, ca.history.Calendar.Zone())
+}
+
 // feeChange says how an officer's entry replaced a computed fee, lowered a typed one, or removed either. If isOnPaper
 // is true, a receipt or a notice has shown the fee, and an entry that lowers it through its formula counts too. The
 // result is the zero Text for any other entry.
@@ -49,8 +68,7 @@ func (ca *caseAudit) feeChange(entry *journal.Entry, isOnPaper bool) i18n.Text {
 	if fee == nil || !fee.Commitment.IsZero() || !journal.IsOfficer(entry.Actor) || entry.Kind.IsAnnotation() {
 		return i18n.Text{}
 	}
-	zone := ca.history.Calendar.Zone()
-	amount := func(value *journal.FieldValue) i18n.Text { return casefile.MoneyText(value.Input().Text, zone) }
+	amount := ca.feeText
 
 	before := ca.replay.CaseBefore(ca.history, entry.Seq)
 	then := &ca.history.Entries[entry.Seq-1]

@@ -121,11 +121,14 @@ func (c *Case) describeMigratedFee(doc *view.Migration, row *view.MigrationCase,
 		return c.Money(digits)
 	}
 
+	isKept := row.FeeAfter != "" && to.Formula(procedure.FeeDue) != nil && !after.IsComputed(procedure.FeeDue)
 	switch {
 	case row.FeeBefore != row.FeeAfter:
 		row.Fee = c.tr("Fee: %s → %s", amount(row.FeeBefore), amount(row.FeeAfter))
 		addAdvice(doc, c.tr("The new version's formula changes the fee of a migrated case, also on its receipt."))
-	case row.FeeAfter != "" && to.Formula(procedure.FeeDue) != nil && !after.IsComputed(procedure.FeeDue):
+	case isKept && after.HasPaid() && after.Covers(after.Value(procedure.FeeDue)):
+		row.Fee = c.tr("Fee: stays %s, because it is paid", amount(row.FeeAfter))
+	case isKept:
 		row.Fee = c.tr("Fee: stays %s, because an officer has set it", amount(row.FeeAfter))
 	case row.FeeAfter != "":
 		row.Fee = c.tr("Fee: stays %s", amount(row.FeeAfter))

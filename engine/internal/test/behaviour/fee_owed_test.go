@@ -150,19 +150,29 @@ func TestDemandForFeeGivesTheAmountThatIsLeft(t *testing.T) {
 	}
 }
 
-func TestMigrationAppliesNewPriceToCoveredFeeAsOfItsPayment(t *testing.T) {
-	f := fined(t)
-	f.do("binh", engine.Pay, "amount=136000")
-	f.advanceTo(2)
+// The fine is 100,000, plus 2,000 for each of 18 days on [Monday]. The migration comes three days later.
+func TestMigrationRaisesNoFeeThatIsPaidInFull(t *testing.T) {
+	for _, tt := range []struct{ paid, price, want, audited string }{
+		{"136000", "110000", "136000", ""},
+		{"135999", "110000", "152000", ""},
+		{"136000", "90000", "126000", "a migration lowered the fee from 136,000 VND to 126,000 VND after a paper had shown it"},
+	} {
+		f := fined(t)
+		f.do("binh", engine.Pay, "amount="+tt.paid)
+		f.advanceTo(2)
 
-	dearer := strings.NewReplacer("version: 1", "version: 2", "100000 +", "110000 +").Replace(withFine)
-	Must(t, ErrOf(admin.For(f.Client).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(dearer)})))
-	f.Load(wardOn(2))
-	f.advanceTo(3)
-	if report := migrate(f.City, 1, 2, true); report.Stayed > 0 {
-		t.Fatalf("the case was not migrated: %+v", report)
+		repriced := strings.NewReplacer("version: 1", "version: 2", "100000 +", tt.price+" +").Replace(withFine)
+		Must(t, ErrOf(admin.For(f.Client).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(repriced)})))
+		f.Load(wardOn(2))
+		f.advanceTo(3)
+		if report := migrate(f.City, 1, 2, true); report.Stayed > 0 {
+			t.Fatalf("the case was not migrated: %+v", report)
+		}
+		f.want("fee_due=" + tt.want)
+		if got := strings.Join(auditedFees(f.City), "; "); got != tt.audited {
+			t.Errorf("%+v: the audit lists %q", tt, got)
+		}
 	}
-	f.want("fee_due=146000")
 }
 
 func TestAuditListsAFeeThatATransitionLoweredAfterTheReceipt(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -23,6 +24,7 @@ import (
 //
 //   - The due dates in [world.settledDues] and [missedDues] stay, and those in [chosenDues] may differ. In the
 //     short form, a step's limit is a share of the case's. If the case's due date stays, the step's may differ too.
+//   - A fee that is paid in full does not rise.
 //   - Whether a late claim began a new turn was decided by the old limit (reference/due-dates.md).
 //   - A route that was taken is not chosen again. If the versions have led to different routes, only the values are
 //     compared.
@@ -67,6 +69,9 @@ func migrationLaw(r *rapid.T, isPlanted bool) string {
 	}
 	twin, had := w.show(native), factsIn(before)
 	maps.Copy(want, had.only("due request"))
+	if isCovered(before) && !isCovered(twin) {
+		maps.Copy(want, had.only("value fee_due"))
+	}
 	intended := slices.Concat(settled, w.settledDues(before), missedDues(twin), chosenDues(before, twin))
 	if old.Choices["short form"] == "yes" && slices.Contains(settled, "due legal") {
 		intended = append(intended, "due step")
@@ -82,6 +87,13 @@ func migrationLaw(r *rapid.T, isPlanted bool) string {
 		intended = append(intended, "request "+name, "due request "+name, "word "+name, "state", "next", "due step")
 	}
 	return differences(want, got, intended...)
+}
+
+// isCovered reports whether c has a payment that covers its fee.
+func isCovered(c *view.CaseDetail) bool {
+	fee, _ := strconv.Atoi(c.Values.Text("fee_due"))
+	paid, _ := strconv.Atoi(c.Values.Text("fee_paid"))
+	return paid > 0 && paid >= fee
 }
 
 // wasClaimedLate reports whether c has waited in the queue of its present step before somebody claimed it.
