@@ -308,6 +308,9 @@ func (c *compiler) checkUsed() {
 	for _, timer := range c.m.Timers {
 		used.addBudget(timer.Within)
 	}
+	if c.m.TakesPayments() { // the built-in commands use it
+		used.facts = append(used.facts, FeePaid)
+	}
 	// Open is nil only in an invalid definition.
 	if c.m.Open != nil {
 		used.addTransition(c.m.Open)

@@ -117,3 +117,11 @@ func TestStateThatOnlyTimeCanAdvanceShouldBeWait(t *testing.T) {
 		}, warning},
 	})
 }
+
+func TestFieldThatEnablesPaymentsIsNotReportedAsUnused(t *testing.T) {
+	isReported := func(l *licence) any { return strings.Contains(fmt.Sprint(reported("C36")(l)), FeePaid) }
+	runLicence(t, isReported, []licenceCase{
+		{"money", func(l *licence) { l.Data = append(l.Data, Field{Name: FeePaid, Type: Money}) }, "false"},
+		{"cents", func(l *licence) { l.Data = append(l.Data, Field{Name: FeePaid, Type: Decimal}) }, "true"},
+	})
+}

@@ -7,10 +7,11 @@ import (
 )
 
 // TakesPayments reports whether the cases of m can record payments and refunds. That needs the field [FeePaid], as a
-// whole amount that the journal may hold. A case that only does some of its parent's steps has no fee of its own.
+// whole amount that the journal may hold. A request to another office has no fee of its own, although it may be sent its
+// parent's.
 func (m *Machine) TakesPayments() bool {
 	field := m.Field(FeePaid)
-	return field != nil && field.Type == Money && !field.Personal && !m.IsSteps()
+	return field != nil && field.Type == Money && !field.Personal && !m.IsRequest()
 }
 
 // Takers returns the roles that may take a payment. If m has a payment step, they are the roles that can complete it.
