@@ -83,7 +83,7 @@ func TestObjectorIsRemindedAndIsNotTakenForAnotherOffice(t *testing.T) {
 	w.wantReminder("This office objected")
 	w.pass("visit.1")
 	w.do("", "cleo", "grant", nil)
-	if w.auditListsRebinding() {
+	if w.auditLists(auditview.CheckRebinding) {
 		t.Error("the audit lists an honest clerk")
 	}
 }
@@ -95,16 +95,32 @@ func TestAuditListsAnObjectionThatAnotherUnitOverruled(t *testing.T) {
 	w.amend(input{"premises.1.address": "5 High St"})
 	w.do("visit.1", "fred", "pass", input{"found": 0})
 	w.do("", "cleo", "grant", nil)
-	if !w.auditListsRebinding() {
+	if !w.auditLists(auditview.CheckRebinding) {
 		t.Error("the audit does not list that the fire service has overruled the inspectors")
 	}
 }
 
-func (w *town) auditListsRebinding() bool {
+func TestAuditListsAnAddressThatIsPutBackAfterADecoyHasPassed(t *testing.T) {
+	for cell, isListed := range map[string]bool{"premises.1.address": true, "premises.2.address": false, "premises.1.keeper": false} {
+		w := newTown(t).open(highSt, millLane).consult()
+		w.fail("visit.1")
+		w.amend(input{"premises.1.address": "5 High St", "premises.2.address": "3 Mill Lane"})
+		w.pass("visit.1")
+		w.pass("visit.2")
+		w.do("", "cleo", "grant", nil)
+		w.do("", "cleo", engine.Correct, because(input{cell: "1 High St."}))
+		w.do("", "mia", engine.Confirm, nil)
+		if got := w.auditLists(auditview.CheckCorrection); got != isListed {
+			t.Errorf("the audit lists the correction of %s: %t, want %t", cell, got, isListed)
+		}
+	}
+}
+
+func (w *town) auditLists(check auditview.Check) bool {
 	w.T.Helper()
 	verdict, err := audit.Replay(w.T.Context(), w.Store, audit.Options{Calendars: procedures.Calendar})
 	Must(w.T, err)
-	return slices.ContainsFunc(verdict.Findings, func(f auditview.AuditFinding) bool { return f.Check == auditview.CheckRebinding })
+	return slices.ContainsFunc(verdict.Findings, func(f auditview.AuditFinding) bool { return f.Check == check })
 }
 
 func TestObjectorLearnsWhatBecameOfItsItem(t *testing.T) {
