@@ -168,6 +168,7 @@ func (h *History) CorrectionsOf(e *Entry) []*Entry {
 
 // CorrectedAt returns when the content of a paper that e issued was last corrected, or zero. Besides
 // [History.CorrectionsOf], an earlier time of receipt counts for a receipt, unless it had been stated before the issue.
+// So does a transition or a migration that replaces a printed value.
 //
 // shows reports whether the paper prints the named field. A correction of other values counts only if it changes the
 // date on a receipt or an apology.
@@ -184,6 +185,31 @@ func (h *History) CorrectedAt(e *Entry, shows func(field string) bool) (at time.
 	for _, stated := range h.StatedReceipts() {
 		if cmp.Or(stated.Correction.Request, stated.Seq) > e.Seq && e.Issues(procedure.Receipt) && h.isBackdated(e) {
 			at = calendar.Later(at, stated.At)
+		}
+	}
+	return calendar.Later(at, h.replacedAt(e, shows))
+}
+
+// replacedAt returns when a transition or a migration last replaced a value that the paper of e showed, or zero.
+func (h *History) replacedAt(e *Entry, shows func(field string) bool) (at time.Time) {
+	printed := map[string]journal.FieldValue{}
+	for i := range h.Entries {
+		entry := &h.Entries[i]
+		if entry.IsUndone || entry.Kind.IsAnnotation() {
+			continue
+		}
+		mayReplace := entry.Seq > e.Seq && (entry.IsTransition() || entry.Migration != nil)
+		for _, value := range entry.Data {
+			old := printed[value.Name]
+			_, wasPrinted := printed[procedure.FieldOf(value.Name)]
+			isSame := (old.Value == value.Value && old.Commitment == value.Commitment) || slices.Contains(entry.Unchanged, value.Name)
+			isPayment := value.Name == procedure.FeePaid // a receipt gives it with its own date
+			if mayReplace && wasPrinted && !isSame && !isPayment && shows(value.Name) {
+				at = entry.At
+			}
+			if wasPrinted || entry.Seq <= e.Seq {
+				printed[value.Name] = value
+			}
 		}
 	}
 	return at

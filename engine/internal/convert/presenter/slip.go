@@ -110,7 +110,7 @@ func (c *Case) isPrinted(slip *view.Slip, kind view.SlipKind, field string) bool
 		return true
 	case procedure.Address, procedure.Phone:
 		return kind == view.SlipReceipt || kind == view.SlipSupplement || kind == view.SlipRefusal
-	case procedure.ResultBy, procedure.FeeDue:
+	case procedure.ResultBy, procedure.FeeDue, procedure.FeePaid:
 		return kind == view.SlipReceipt
 	case procedure.ResultNumber:
 		return slip.ResultNumber != ""

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func TestItemsKeepTheirNumbersForLife(t *testing.T) {
@@ -123,4 +124,22 @@ func TestConditionsCountAndFormulasReadPersonalItems(t *testing.T) {
 		w.do("", "cleo", "consent", nil)
 	}
 	w.do("", "cleo", "sign", nil)
+}
+
+func TestReprintedReceiptIsMarkedOnceATransitionHasChangedItsList(t *testing.T) {
+	w := newTown(t).open(highSt).consult("fire")
+	mark := func() string {
+		receipt, err := w.InDistrict("ward").Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: w.id})
+		Must(t, err)
+		return receipt.Corrected
+	}
+	w.pass("visit.1")
+	w.amend(input{"premises": []input{highSt}})
+	if got := mark(); got != "" {
+		t.Errorf("the receipt of an unchanged list is marked %q", got)
+	}
+	w.amend(input{"premises.1.address": "5 High St"})
+	if mark() == "" {
+		t.Error("the receipt shows another address without a mark")
+	}
 }
