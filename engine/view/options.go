@@ -90,7 +90,8 @@ type Option struct {
 	// answer. Show them beside the form, and send their ids with the command.
 	Findings []Finding `json:"findings,omitempty"`
 	// PendingWarning is set if the transition would sign, stamp or hand over the decision while the correction of a
-	// value or a document awaits confirmation. It describes that correction. Use it to warn the user first.
+	// value or a document awaits confirmation, or if a transfer would end a refund that has not been paid out. It
+	// describes that correction or refund. Use it to warn the user first.
 	PendingWarning string `json:"-"`
 
 	// # For motcua's own pages; these fields may change in any release

@@ -121,6 +121,8 @@ func (d *env) titleOfKey(key string) i18n.Text {
 	}
 
 	switch {
+	case key == casefile.AmountName && (d.cmd.Event == journal.EventPay || d.cmd.Event == journal.EventRefund):
+		return labelAmount
 	case key == casefile.ItemsName:
 		return labelLacks
 	case key == casefile.RequestDue && journal.ManagesRequest(d.cmd.Event):

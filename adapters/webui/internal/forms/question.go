@@ -75,8 +75,8 @@ func (f *Field) doubtDate(req *ui.Request, asked *view.FormField, given url.Valu
 // all. asked is the field for that total. The result is nil for any other field.
 func AskAboutFee(req *ui.Request, asked *view.FormField, given url.Values) *Question {
 	name := NumberPrefix + asked.Name
-	typed := cmp.Or(strings.TrimSpace(given.Get(name)), "0")
-	paid, isAmount := i18n.ParseAmount(typed, req.Lang)
+	typed := strings.TrimSpace(given.Get(name))
+	paid, isAmount := i18n.ParseAmount(cmp.Or(typed, "0"), req.Lang)
 	if asked.FeeDue == "" || !given.Has(name) || !isAmount || paid == asked.FeeDue {
 		return nil
 	}
@@ -85,9 +85,11 @@ func AskAboutFee(req *ui.Request, asked *view.FormField, given url.Values) *Ques
 		return nil
 	}
 
-	zone := req.Cal.Zone()
-	text := req.Tr("The fee is %s, but you are recording %s as paid. Is that right?",
-		casefile.MoneyText(asked.FeeDue, zone), casefile.MoneyText(paid, zone))
+	fee := casefile.MoneyText(asked.FeeDue, req.Cal.Zone())
+	text := req.Tr("The fee is %s, but you are recording %s as paid. Is that right?", fee, casefile.MoneyText(paid, req.Cal.Zone()))
+	if typed == "" { // what was paid earlier stays
+		text = req.Tr("The fee of %s is not paid in full, and you are recording no payment. Is that right?", fee)
+	}
 	return newQuestion(text, req.Tr("Yes, that is what was paid"), asked.Name, paid, given)
 }
 

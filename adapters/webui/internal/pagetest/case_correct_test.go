@@ -140,7 +140,9 @@ func TestBackdatedReceptionUsesFormOfProcedureVersionInForceAtTimeOfReceipt(t *t
 	p.expect(page, http.StatusOK, "Chờ Nguyễn Văn An xác nhận", caveat)
 	p.expect(p.get("an", "/"), http.StatusOK, caveat)
 	number := regexp.MustCompile(`/cases/([^/"?#]+)/`).FindStringSubmatch(page.text)[1]
-	p.expect(p.get("an", "/cases/"+number+"?do="+engine.Decline), http.StatusOK, "phiên bản áp dụng khi thời điểm nhận đã khai không được chấp nhận")
+	declining := p.get("an", "/cases/"+number+"?do="+engine.Decline)
+	p.expectNone(declining, `value="`+engine.Confirm+`"`)
+	p.expect(declining, http.StatusOK, "phiên bản áp dụng khi thời điểm nhận đã khai không được chấp nhận")
 }
 
 func TestReceptionAcceptsApplicationForWithdrawnProcedureIfBackdatedBeforeWithdrawal(t *testing.T) {

@@ -55,7 +55,7 @@ func TestCounterQuestionsShortPaymentBeforeItOpensCaseAndLogbookNotesIt(t *testi
 			act, form := wardOnThursday(t), tt.form
 			form.Set(tt.input, tt.value)
 			act.expect(act.post("em", "/reception", form), http.StatusUnprocessableEntity,
-				"Phí phải nộp là 21.000 đồng, nhưng số đã thu đang ghi là 0 đồng", `name="sure.fee_paid"`, `value="Khách a"`)
+				"Phí 21.000 đồng chưa được nộp đủ, và lần này không ghi khoản thu nào", `name="sure.fee_paid"`, `value="Khách a"`)
 
 			form.Set("payment.fee_paid", "20.000")
 			form.Set("sure.fee_paid", "0")

@@ -105,6 +105,10 @@ func (c *Case) option(o *decider.Option, needs []procedure.Need) view.Option {
 	if o.Event == journal.EventPayOut && c.File.ApprovedRefund() > 0 {
 		doc.Title = c.tr("Pay out the refund of %s", c.amount(c.File.ApprovedRefund()).Text)
 	}
+	if o.Event == journal.EventTransfer && c.File.ApprovedRefund() > 0 {
+		doc.PendingWarning = c.tr("The refund of %s has not been paid out. After a transfer, only the receiving district can make it, and must approve it again.",
+			c.amount(c.File.ApprovedRefund()).Text)
+	}
 	doc.Computed = c.computedValues(o.Computed)
 	if o.Preview != nil { // only a correction, or the decision on a requested correction, has a preview
 		doc.Preview = c.preview(o)

@@ -280,6 +280,11 @@ func TestTransferredCaseCountsAsPaidAndLeavesItsRowInTheFirstBook(t *testing.T) 
 		Must(t, k.do("west", second, engine.Pay, map[string]any{engine.KeyAmount: 50}))
 		Must(t, k.do("west", second, engine.Refund, refund))
 		Must(t, ErrOf(k.AsOfficer("west", "son").Do(t.Context(), second, engine.Command{Event: engine.Confirm})))
+		offered := k.CaseOf("west", second).Next
+		transfer := offered[slices.IndexFunc(offered, func(o view.Option) bool { return o.Event == engine.Transfer })]
+		if !strings.HasPrefix(transfer.PendingWarning, "The refund of 200 VND has not been paid out.") {
+			t.Errorf("another transfer warns %q, want it to name the refund", transfer.PendingWarning)
+		}
 		Must(t, k.do("west", second, engine.PayOut, nil))
 
 		if got := k.CaseOf("west", second).Values.Text("fee_paid"); got != "350" {
@@ -304,6 +309,11 @@ func TestAmountAddedToAColleaguesPaymentNamesItsRequesterInTheBookAndTheAudit(t 
 	d.wantRows("2 em 20000", "2 em 7000")
 	d.wantFees(2, 2, 27000, "theo đề nghị của oanh")
 	d.wantAudited(id, "7,000 VND was added to what “em” took, confirmed by “nam”")
+
+	receipt, err := d.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: id})
+	if Must(t, err); receipt.Corrected == "" {
+		t.Error("the reprinted receipt has another amount than the clerk gave, and no mark")
+	}
 }
 
 func TestRaisedPaymentCannotBeDatedAfterItsFirstEntry(t *testing.T) {
@@ -315,4 +325,17 @@ func TestRaisedPaymentCannotBeDatedAfterItsFirstEntry(t *testing.T) {
 	expect(d.City, "needs", id, because(engine.Correct, "oanh", march(5, 10), engine.KeyStated, "2026-03-04T09:00"))
 	d.confirmed(id, because(engine.Correct, "oanh", march(5, 10), engine.KeyStated, "2026-03-02T15:00"))
 	d.wantRows("2 oanh 20000", "2 oanh 7000")
+}
+
+func TestOpinionOwesNothingOfItsParentsFee(t *testing.T) {
+	d := newDeskOfTwo(t)
+	id := d.receivePriced("An", march(2, 9))
+	ask := because(engine.AskRequest, "oanh", march(2, 9), engine.KeyRequest, "top")
+	expect(d.City, "", id, ask)
+	Must(t, d.RunOnce(t.Context()))
+	expect(d.City, "", d.CaseOf("ward", id).Children[0].ID, engine.Command{Event: "agree", Actor: "hai", At: march(2, 10)})
+
+	if rows := auditedFees(d.City); len(rows) > 0 {
+		t.Errorf("the audit lists %q", rows)
+	}
 }

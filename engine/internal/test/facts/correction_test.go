@@ -71,7 +71,7 @@ func TestSignerIsAskedWhileTheCorrectionOfAValueWaits(t *testing.T) {
 	p.do(number, "nga", engine.Correct, input{"child_name": "Âu Văn An", "reason": "Mistyped"})
 	p.do(number, "nga", "submit", input{"personal_number": "001226000001"})
 	form := func() string { return p.page(hoanKiem, "anh", "/cases/"+number+"?do=sign") }
-	const question = "Go on without waiting for the correction"
+	const question = "Go on without waiting"
 	says(t, form(), question, "Âu Văn Ann → Âu Văn An). The paper may be wrong")
 
 	p.do(number, p.show(number).Pending.Confirmers[0].ID, engine.Confirm, nil)

@@ -210,7 +210,7 @@ func (c *inputConverter) addSum(value input.Value) {
 	in := c.valueOfField(field, value)
 	sum, isValid := field.Parse(in.Text)
 	if !isValid || in.IsUnreadable || !value.FieldError(false).IsZero() || sum.Int <= 0 {
-		c.addFieldErrorOf(field.Name, i18n.T("enter a whole amount of money above zero"))
+		c.addFieldErrorOf(field.Name, i18n.T("enter a whole amount above zero, such as 150000"))
 		return
 	}
 	c.out.Sum = sum.Int
