@@ -81,8 +81,8 @@ type FormField struct {
 	ValueType FieldType
 	// Unit is the currency of an amount of money. It is "" if the currency is unknown, or if Title already names it.
 	Unit string
-	// FeeDue is the fee in decimal digits. It is set only on the field for the total that was paid, while part of the
-	// fee is owed in a procedure that computes it.
+	// FeeDue is the fee in decimal digits. It is set on the field for the total that was paid, while part of the
+	// fee is owed in a procedure that computes it. On the amount of a payment, it is what remains to be paid.
 	FeeDue string
 	// IsLong reports whether the text may have several lines, as the reason for an action may.
 	IsLong bool

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/calendar/timetext"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -72,7 +73,7 @@ func (f *Field) doubtDate(req *ui.Request, asked *view.FormField, given url.Valu
 }
 
 // AskAboutFee returns a question if the submitted form records another total than the fee that is due, or no payment at
-// all. asked is the field for that total. The result is nil for any other field.
+// all, or if it takes a payment above what is owed. The result is nil unless asked is the field for such an amount.
 func AskAboutFee(req *ui.Request, asked *view.FormField, given url.Values) *Question {
 	name := NumberPrefix + asked.Name
 	typed := strings.TrimSpace(given.Get(name))
@@ -87,7 +88,12 @@ func AskAboutFee(req *ui.Request, asked *view.FormField, given url.Values) *Ques
 
 	fee := casefile.MoneyText(asked.FeeDue, req.Cal.Zone())
 	text := req.Tr("The fee is %s, but you are recording %s as paid. Is that right?", fee, casefile.MoneyText(paid, req.Cal.Zone()))
-	if typed == "" { // what was paid earlier stays
+	switch owed, _ := strconv.ParseInt(asked.FeeDue, 10, 64); {
+	case asked.Name == engine.KeyAmount && total < owed:
+		return nil
+	case asked.Name == engine.KeyAmount:
+		text = req.Tr("%s is owed, but you are taking %s. Is that right?", fee, casefile.MoneyText(paid, req.Cal.Zone()))
+	case typed == "": // what was paid earlier stays
 		text = req.Tr("The fee of %s is not paid in full, and you are recording no payment. Is that right?", fee)
 	}
 	return newQuestion(text, req.Tr("Yes, that is what was paid"), asked.Name, paid, given)

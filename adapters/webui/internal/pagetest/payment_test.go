@@ -43,6 +43,8 @@ func TestCounterTakesPartOfFeeAtReceiptAndAColleagueTakesTheRest(t *testing.T) {
 	page := act.get("gam", "/cases/"+number+"?do="+engine.Pay)
 	mistyped := url.Values{"do": {engine.Pay}, "etag": {act.etag(number)}, "number.amount": {"1,5"}}
 	act.expect(act.post("gam", "/cases/"+number, mistyped), http.StatusUnprocessableEntity, "“Số tiền”", "150000")
+	mistyped.Set("number.amount", "10.000")
+	act.expect(act.post("gam", "/cases/"+number, mistyped), http.StatusUnprocessableEntity, "Còn phải nộp 1.000 đồng, nhưng")
 	act.press("gam", page, number, engine.Pay, url.Values{"number.amount": {"1.000"}, "value.reference": {"BL-7"}})
 
 	book := act.get("em", "/register?only=fees")

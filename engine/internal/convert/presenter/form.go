@@ -74,6 +74,9 @@ func (c *Case) explainMoney(field *view.FormField, asked *decider.Field, option 
 	case !c.File.Started(): // the case has no state yet, and so no fee to pay
 	case field.Name == casefile.AmountName && asked.Declared == nil:
 		field.Help, field.Limits = c.amountHelp(option.Event), ""
+		if option.Event == journal.EventPay && c.current().Value(procedure.FeeDue).IsAmount() {
+			field.FeeDue = strconv.FormatInt(c.current().Owed(), 10)
+		}
 	case field.Name != procedure.FeePaid:
 	case journal.HasEffect(option.Event, journal.ReplacesValues):
 		field.Help = c.tr("Only for an amount that was mistyped: enter the case's total as it should be. If more was paid later, take a payment instead. If money is given back, refund it.")

@@ -116,6 +116,24 @@ func TestAuditListsAnAddressThatIsPutBackAfterADecoyHasPassed(t *testing.T) {
 	}
 }
 
+func TestAuditListsAnAreaThatATransitionPutsBackOnlyAfterTheAgreement(t *testing.T) {
+	for _, hasAgreed := range []bool{true, false} {
+		w := newTown(t).open(highSt).consult("fire")
+		w.pass("visit.1")
+		w.do("opinion.1", "fred", "object", because(input{}))
+		w.do("", "cleo", "check_again", because(input{}))
+		w.amend(input{"premises.1.area": 40})
+		w.consult("fire")
+		if hasAgreed {
+			w.do("opinion.1", "fred", "agree", nil)
+		}
+		w.amend(input{"premises.1.area": 120})
+		if got := w.auditLists(auditview.CheckCorrection); got != hasAgreed {
+			t.Errorf("the audit lists the change: %t, want %t", got, hasAgreed)
+		}
+	}
+}
+
 func (w *town) auditLists(check auditview.Check) bool {
 	w.T.Helper()
 	verdict, err := audit.Replay(w.T.Context(), w.Store, audit.Options{Calendars: procedures.Calendar})
