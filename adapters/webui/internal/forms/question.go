@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/calendar/timetext"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
