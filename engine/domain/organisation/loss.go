@@ -43,8 +43,8 @@ func (f *File) PostsNotIn(other *File) []Post {
 //   - a role or a headship that an officer has given up in one unit, there or in the unit that succeeds it in f;
 //   - leave that was cancelled.
 //
-// An officer who has moved to another unit with the same role has lost nothing. The roles stay bound to their units,
-// even if a post becomes vacant.
+// An officer who has moved to another unit with the same role has lost nothing, and neither has a head who now heads
+// the unit's successor. The roles stay bound to their units, even if a post becomes vacant.
 func (f *File) WithoutLosses(before, after *File) *File {
 	g := f.withOwnStaff()
 	g.Roles = nil // so that RemoveOfficer unbinds nothing
@@ -58,6 +58,11 @@ func (f *File) WithoutLosses(before, after *File) *File {
 	g.Roles = f.Roles
 
 	had, has := before.Posts(), after.Posts()
+	for _, successor := range after.Units {
+		for _, old := range successor.Succeeds {
+			has = append(has, Post{Officer: successor.Head, Unit: old})
+		}
+	}
 	for i := range g.Units {
 		unit := &g.Units[i]
 		if unit.isLost(Post{Officer: unit.Head}, had, has) {
