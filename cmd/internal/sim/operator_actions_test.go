@@ -26,6 +26,10 @@ func (w *world) wait(s step) {
 		w.pass(quarter)
 		w.renewSummaries()
 	}
+	// A jump of the virtual clock skips the retries that a real server would make, and on which its alerts depend.
+	for ; left > time.Hour+quarter && w.mail.isDown(); left -= time.Hour {
+		w.pass(time.Hour)
+	}
 	if w.pass(left); left >= quarter {
 		w.renewSummaries()
 	}
@@ -36,17 +40,20 @@ func (w *world) wait(s step) {
 
 // untilOpen returns how long it takes until all districts are open for an hour, by the calendars that are in force.
 func (w *world) untilOpen() time.Duration {
-	var calendars []*calendar.Calendar
-	for district := range w.districts {
-		cal, err := w.engine.Operator().InDistrict(district).Calendar(w.ctx, "")
-		w.check(err)
-		calendars = append(calendars, cal)
-	}
-	until := w.now
+	calendars, until := w.calendars(), w.now
 	for slices.ContainsFunc(calendars, func(cal *calendar.Calendar) bool { return cal.Between(until, until.Add(time.Hour)) < time.Hour }) {
 		until = until.Add(30 * time.Minute)
 	}
 	return until.Sub(w.now)
+}
+
+func (w *world) calendars() (all []*calendar.Calendar) {
+	for district := range w.districts {
+		cal, err := w.engine.Operator().InDistrict(district).Calendar(w.ctx, "")
+		w.check(err)
+		all = append(all, cal)
+	}
+	return all
 }
 
 func drawRestart(_ *world, d dice, s step) (step, bool) {

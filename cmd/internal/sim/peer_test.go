@@ -83,6 +83,12 @@ func (m *mailServer) setMode(to mode) {
 	m.mode, m.failingSince = to, time.Time{}
 }
 
+func (m *mailServer) isDown() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.mode != up
+}
+
 func (m *mailServer) forgetFailures() {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -85,6 +86,10 @@ func (p *progress) checkAlerts(w *world) {
 	}
 	since := w.mail.firstFailure()
 	if since.IsZero() || w.now.Sub(since) < 25*time.Hour || w.restored >= 0 {
+		return
+	}
+	// Applicants get mail only in office hours, and an alert needs the tenth hourly attempt to fail.
+	if slices.ContainsFunc(w.calendars(), func(cal *calendar.Calendar) bool { return cal.Between(since, w.now) < 12*time.Hour }) {
 		return
 	}
 	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return c.At.Add(casefile.TakeBackWithin).Before(since) }) {

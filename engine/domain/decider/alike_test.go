@@ -116,6 +116,15 @@ func (w *world) promisesTooEarly(cmd *Command, now time.Time) bool {
 	})
 }
 
+// givesPastClosedDay reports whether a command has a past date from which the district was closed until today. A limit
+// that ends on it lasts until the next working day, and so may still be running.
+func (w *world) givesPastClosedDay(cmd *Command, now time.Time) bool {
+	return cmd != nil && slices.ContainsFunc(cmd.Inputs, func(input journal.Input) bool {
+		day, isDate := calendar.ParseDate(input.Text)
+		return isDate && day < w.cal.DateOf(now) && w.cal.NextOpen(w.cal.Midnight(day)).After(w.cal.Midnight(w.cal.DateOf(now)))
+	})
+}
+
 // compared drives the same random commands through a case in both districts and returns
 // the first difference. Which limit ends first may depend on the closed days, and the
 // walk stops there. steps counts the commands.
@@ -140,7 +149,9 @@ func (h *history) compared(r *rapid.T, tb testing.TB, other *world, steps *int) 
 		if cmd != nil && cmd.End != nil {
 			cmd.End.At = now // an earlier end would be a different working time in each district
 		}
-		if h.promisesTooEarly(cmd, now) != other.promisesTooEarly(translated(cmd, there.Sub(now)), there) {
+		theirs := translated(cmd, there.Sub(now))
+		if h.promisesTooEarly(cmd, now) != other.promisesTooEarly(theirs, there) ||
+			h.givesPastClosedDay(cmd, now) != other.givesPastClosedDay(theirs, there) {
 			return ""
 		}
 
