@@ -87,9 +87,15 @@ func (g turnGenerator) compareDates() {
 	due := a.TurnDue(last.From, h.Until, awaitsOpinion)
 	apart := h.Calendar.Between(calendar.Earliest(due, timer.Due), calendar.Later(due, timer.Due))
 	// If the total runs out while an opinion is awaited, the timer keeps the total's date, but the holder is late only
-	// once the opinion arrives. The turn's clock does not run between those two dates.
+	// once the opinion arrives. The turn's clock does not run between those two dates, nor in a suspension during that wait.
 	if g.isRest {
-		for _, wait := range a.Periods(timer.Due, due, awaitsOpinion) {
+		stands := func(span *attribution.Span) bool {
+			isAsked := func(child casefile.Child) bool {
+				return isOpinion(child) && !child.RequestedAt.After(span.From) && child.EndedAt.After(span.From)
+			}
+			return span.AwaitsOpinion || (span.Wait != "" && slices.ContainsFunc(h.Case.Children, isAsked))
+		}
+		for _, wait := range a.Periods(timer.Due, due, stands) {
 			apart -= h.Calendar.Between(wait.From, wait.To)
 		}
 	}
