@@ -91,9 +91,13 @@ func migrationLaw(r *rapid.T, isPlanted bool) string {
 
 // isCovered reports whether c has a payment that covers its fee.
 func isCovered(c *view.CaseDetail) bool {
-	fee, _ := strconv.Atoi(c.Values.Text("fee_due"))
 	paid, _ := strconv.Atoi(c.Values.Text("fee_paid"))
-	return paid > 0 && paid >= fee
+	return paid > 0 && paid >= feeOf(c)
+}
+
+func feeOf(c *view.CaseDetail) int {
+	fee, _ := strconv.Atoi(c.Values.Text("fee_due"))
+	return fee
 }
 
 // wasClaimedLate reports whether c has waited in the queue of its present step before somebody claimed it.

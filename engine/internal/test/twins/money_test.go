@@ -15,8 +15,8 @@ import (
 // A fee that is paid at receipt, in parts or at the end leaves the same case, with the same findings and charges, also
 // across a correction, a transfer, a migration, a reissue and a void.
 //
-// The intended difference is in payment.md: a case that owes nothing does not wait for payment. So the procedures have no
-// payment step.
+// There are two intended differences. A case that owes nothing does not wait for payment (payment.md), so the procedures
+// have no payment step. A migration does not raise a fee that is paid in full (rollout.md).
 func TestMoney(t *testing.T) { law(moneyLaw).check(t) }
 
 func moneyLaw(r *rapid.T, isPlanted bool) string {
@@ -31,9 +31,9 @@ func moneyLaw(r *rapid.T, isPlanted bool) string {
 		}
 	}
 
+	var intended []string
 	for range 2 {
-		fee, _ := strconv.Atoi(w.show(early).Values.Text("fee_due"))
-		part := max(1, fee/rapid.IntRange(1, 3).Draw(r, "parts"))
+		part := max(1, feeOf(w.show(early))/rapid.IntRange(1, 3).Draw(r, "parts"))
 		pay(early, part)
 		paid += part
 
@@ -42,13 +42,17 @@ func moneyLaw(r *rapid.T, isPlanted bool) string {
 				return "one case has refused a command that the other took"
 			}
 		}
+		before := w.show(early)
 		early, late = w.cross(application, early, late)
+		if dearer := w.show(late); dearer.Version > before.Version && isCovered(before) && feeOf(dearer) > paid {
+			intended = []string{"value fee_due"}
+		}
 	}
 	if isPlanted { // the bug is a payment that is lost
 		paid--
 	}
 	pay(late, max(paid, 1))
-	return differences(w.factsWithBlame(late), w.factsWithBlame(early))
+	return differences(w.factsWithBlame(late), w.factsWithBlame(early), intended...)
 }
 
 // cross lets two cases undergo something that copies or restores their values. It returns the cases that continue them.
