@@ -52,6 +52,10 @@ func TestCounterTakesPartOfFeeAtReceiptAndAColleagueTakesTheRest(t *testing.T) {
 	hers := act.get("em", "/register?only=fees&by=em")
 	act.expect(hers, http.StatusOK, "<b>20.000 đồng</b>", "THỦ QUỸ", "(Ký và ghi rõ họ tên)")
 	act.expectNone(hers, "BL-7")
+
+	act.expectNone(act.get("em", "/cases/"+number), "thừa")
+	more := url.Values{"do": {engine.Pay}, "etag": {act.etag(number)}, "number.amount": {"500"}, "sure.amount": {"500"}}
+	act.expect(act.submit("gam", "/cases/"+number, more), http.StatusOK, "thừa 500 đồng so với mức phí")
 }
 
 func TestCounterAsksWhenTheFeeOfAnEarlierApplicationWasPaid(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 // and the official number are still those of the withdrawn result.
 func (c *Case) Ending() view.ResultSummary {
 	doc := view.ResultSummary{
-		FeePaid:           c.paidText(),
+		FeePaid:           joinClauses(c.paidText(), c.overpaidText()),
 		IsOwed:            c.owed() > 0,
 		Refund:            textIf(c.File.ApprovedRefund() > 0, c.amount(c.File.ApprovedRefund()).Text),
 		IsSignedWithdrawn: c.File.IsWithdrawn(c.Machine, procedure.Signed),

@@ -43,6 +43,13 @@ func (c *Case) OutstandingFee() string {
 	return c.unpaidFee()
 }
 
+// overpaidText says by how much the payments exceed the fee, as they do after a cheaper version. It is "" if they do not.
+func (c *Case) overpaidText() string {
+	fee := c.current().Value(procedure.FeeDue)
+	excess := c.File.Refundable() - fee.Int
+	return textIf(fee.Type == procedure.Money && excess > 0, c.tr("%s more than the fee", c.amount(excess).Text))
+}
+
 // paidText says what the applicant has paid and when, as in "100,000 VND paid on 06/10/2026". It returns "" if nothing
 // has been paid. c.History must be loaded.
 func (c *Case) paidText() string {
