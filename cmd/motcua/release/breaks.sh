@@ -3,7 +3,7 @@
 # that will be stable in version 1.
 set -euo pipefail
 
-previous=0.12.0 commit=271d6ff33c816775cfa96f1a1c5ab74138534daf
+previous=0.13.0 commit=513aea3914fb9bfac2503db5b8ca3ac8b8d53fbd
 
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/../../.."
