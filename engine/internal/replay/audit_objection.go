@@ -54,7 +54,7 @@ func (ca *caseAudit) decoyActs() (acts []act) {
 // changedRemedy returns a field that entry changes, and that had changed between the two requests. It returns "" if
 // there is none. The fees and the other items of a list are no concern of the office.
 func changedRemedy(entry *journal.Entry, objection, agreement *casefile.Child) string {
-	if entry.Kind != journal.Corrected && !entry.IsTransition() {
+	if !entry.HasEffect(journal.ReplacesValues) && !entry.IsTransition() {
 		return ""
 	}
 	for _, value := range entry.Data {
