@@ -74,7 +74,7 @@ func (c *Case) explainMoney(field *view.FormField, asked *decider.Field, option 
 	case !c.File.Started(): // the case has no state yet, and so no fee to pay
 	case field.Name == casefile.AmountName && asked.Declared == nil:
 		field.Help, field.Limits = c.amountHelp(option.Event), ""
-		if option.Event == journal.EventPay && c.current().Value(procedure.FeeDue).IsAmount() {
+		if option.Event == journal.EventPay && c.current().Value(procedure.FeeDue).Type == procedure.Money {
 			field.FeeDue = strconv.FormatInt(c.current().Owed(), 10)
 		}
 	case field.Name != procedure.FeePaid:
